@@ -13,9 +13,9 @@ from ansible.utils.display import Display
 from ..module_utils._core.backup.encryption import check_plain_backup
 from ..module_utils._core.backup.snapshots import Retention, Snapshot
 from ..module_utils._core.options import age_keys, converters
-from ..module_utils._core.refusals.advice import worded
+from ..module_utils._core.refusals.advice import render_advice
 from ..module_utils._module.option_forms import InvalidOption, parse_options
-from ..module_utils._module.results import failure
+from ..module_utils._module.results import failure_result
 from ..module_utils._operations.backup.age import check_recipients, is_encrypted
 from ..module_utils._operations.backup.backups import (
     STAGING_NAME,
@@ -25,10 +25,10 @@ from ..module_utils._operations.backup.backups import (
     store_snapshot,
     verify_fetched,
 )
-from ..module_utils._operations.backup.catalog import listing
-from ..module_utils._operations.backup.encrypted import decrypt, decrypted, plain_backup_warnings, store_encrypted
+from ..module_utils._operations.backup.catalog import build_listing
+from ..module_utils._operations.backup.encrypted import decrypt, decrypt_into, plain_backup_warnings, store_encrypted
 from ..module_utils._operations.backup.offsite import copy_offsite
-from ..module_utils._operations.backup.snapshot_input import open_snapshot, shown_as
+from ..module_utils._operations.backup.snapshot_input import open_snapshot, refusals_naming
 from ..module_utils._operations.backup.snapshot_records import record_warnings, snapshot_data
 from ..module_utils._operations.backup.verification import path_error
 from ..module_utils._operations.cluster.exceptions import Refused
@@ -67,16 +67,16 @@ class ActionModule(Action):
         _plaintext.remove_leftovers()
         staging = self._connection._shell.join_path(self._connection._shell.tmpdir, STAGING_NAME)
         try:
-            arguments = {**_parse(self._task.args), "dest": directory, "staging": staging}
+            arguments = {**_parse_arguments(self._task.args), "dest": directory, "staging": staging}
             if arguments.get("src"):
                 return self._rehearse_existing(arguments, task_vars)
             return self._back_up(arguments, task_vars)
         except InvalidOption as problem:
             return {"failed": True, "msg": str(problem)}
         except Refused as refused:
-            return {"failed": True, **failure(refused)}
+            return {"failed": True, **failure_result(refused)}
         except OSError as error:
-            return {"failed": True, **failure(path_error(directory, error))}
+            return {"failed": True, **failure_result(path_error(directory, error))}
         finally:
             self._remove_tmp_path(self._connection._shell.tmpdir)
 
@@ -91,7 +91,7 @@ class ActionModule(Action):
         if host_result.get("failed"):
             return host_result
         if not recipients and not converters.is_literal_empty_list(self._task.args.get("recipients")):
-            refusal = check_plain_backup(listing(directory)["backups"], host_result["snapshot"])
+            refusal = check_plain_backup(build_listing(directory)["backups"], host_result["snapshot"])
             if refusal:
                 raise Refused(refusal)
         if self._task.check_mode:
@@ -129,7 +129,7 @@ class ActionModule(Action):
                 # Only a decryption shows that somebody has the key.
                 decrypt(snapshot.path, os.devnull, _plaintext.identity(arguments["identity"], self))
         except Refused as refused:
-            return {"rehearsed": False, **worded(failure(refused), self.context)}
+            return {"rehearsed": False, **render_advice(failure_result(refused), self.context)}
         return {}
 
     def _rehearse_existing(self, arguments: Result, task_vars: Result) -> Result:
@@ -140,8 +140,8 @@ class ActionModule(Action):
         with contextlib.ExitStack() as stack:
             if is_encrypted(path):
                 work_dir = stack.enter_context(_plaintext.temporary_directory())
-                plain_path = decrypted(path, work_dir, _plaintext.identity(arguments.get("identity", ""), self))
-                stack.enter_context(shown_as(plain_path, path))
+                plain_path = decrypt_into(path, work_dir, _plaintext.identity(arguments.get("identity", ""), self))
+                stack.enter_context(refusals_naming(plain_path, path))
             skip_hash_check = arguments.get("skip_hash_check", False)
             snapshot = stack.enter_context(open_snapshot(plain_path, None, arguments.get("max_size"), skip_hash_check))
             _warn(record_warnings(snapshot if plain_path == path else path))
@@ -162,7 +162,7 @@ class ActionModule(Action):
         return {**outcome, **snapshot_fields, "failed": bool(error)}
 
 
-def _parse(task_args: Result) -> Result:
+def _parse_arguments(task_args: Result) -> Result:
     """Returns the task's arguments, with those that the controller uses in canonical form. Raises InvalidOption."""
     arguments = parse_options(CONTROLLER_OPTIONS, task_args, Display().warning)
     for name, minimum in (("offsite_timeout", 0), ("max_size", 1)):

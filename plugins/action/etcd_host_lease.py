@@ -18,7 +18,7 @@ from ..plugin_utils._action import Action, Result
 from ..plugin_utils._leases import this_run, uptime
 
 _REUSED_FIELDS = ("holder", "renewed", "directory", "previous_run")
-PAUSE = 3.0
+RETRY_SECONDS = 3.0
 # The interval between progress messages while waiting.
 PROGRESS_SECONDS = 30.0
 # Paths are resolved on the host, by the module.
@@ -66,7 +66,7 @@ class ActionModule(Action):
         started_at = time.monotonic()
         reported_at = started_at
         while True:
-            result = self._try(task_vars)
+            result = self._request_lease(task_vars)
             if self._task.check_mode and "refusal" in result and result["holder"]:
                 return _refusal_as_warning(result)
             if not _is_held_by_other_run(result):
@@ -77,9 +77,9 @@ class ActionModule(Action):
             if reported_at == started_at or now - reported_at >= PROGRESS_SECONDS:
                 reported_at = now
                 Display().display(self._waiting_message(result, now - started_at))
-            time.sleep(PAUSE)
+            time.sleep(RETRY_SECONDS)
 
-    def _try(self, task_vars: dict[str, t.Any] | None) -> Result:
+    def _request_lease(self, task_vars: dict[str, t.Any] | None) -> Result:
         """Runs the module for this run. If a dead run on this controller holds the lease, takes the lease over."""
         own_run = this_run(self._task)
         arguments = {**self._task.args, "holder": holder_to_dict(own_run)}

@@ -11,7 +11,7 @@ from ansible.utils.display import Display
 
 from ..module_utils._module.etcd_certificate_check import CERTIFICATE
 from ..module_utils._module.option_forms import InvalidOption, parse_options
-from ..module_utils._module.results import failure
+from ..module_utils._module.results import failure_result
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..plugin_utils._given_certificates import check_given
 
@@ -35,5 +35,5 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         except InvalidOption as problem:
             return {**result, "failed": True, "msg": str(problem)}
         except Refused as refused:
-            return {**result, "failed": True, **failure(refused)}
+            return {**result, "failed": True, **failure_result(refused)}
         return result

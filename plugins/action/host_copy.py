@@ -11,7 +11,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import copy
 
 from ..module_utils._core.state.sizes import size_text
-from ..module_utils._module.results import failure
+from ..module_utils._module.results import failure_result
 from ..module_utils._operations.backup.backups import STAGING_NAME
 from ..module_utils._operations.backup.verification import path_error
 from ..plugin_utils._progress import progress
@@ -44,7 +44,7 @@ class ActionModule(copy.ActionModule):  # type: ignore[misc]
             arguments = {**self._task.args, "src": staging}
             return t.cast("dict[str, t.Any]", self._execute_module(module_args=arguments, task_vars=self._variables))
         except OSError as error:
-            return {"failed": True, **failure(path_error(source, error))}
+            return {"failed": True, **failure_result(path_error(source, error))}
         finally:
             self._remove_tmp_path(directory, force=True)
 

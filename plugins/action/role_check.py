@@ -21,10 +21,10 @@ from ..plugin_utils._step import End, Step
 _RULES = (
     adoption.adoptable_group,
     client_checks.client_preflight,
-    cluster_checks.monitoring_targets,
-    cluster_checks.plan_scope,
-    cluster_checks.reachable_hosts,
-    cluster_checks.tls_options,
+    cluster_checks.check_monitoring_targets,
+    cluster_checks.check_plan_scope,
+    cluster_checks.check_reachable_hosts,
+    cluster_checks.check_tls_options,
 )
 CHECKS = {rule.__name__: rule for rule in _RULES}
 ARGUMENTS = {

@@ -17,7 +17,7 @@ from ..module_utils._core.options.variables import with_prefix
 from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.records.discovery import Data
 from ..module_utils._core.records.options import Addressing, Options
-from ..module_utils._core.refusals.refusal import Refusal, combined, invalid_variables
+from ..module_utils._core.refusals.refusal import Refusal, combine_refusals, invalid_variables
 from ..module_utils._core.role.existing.ownership import unclaimed_data
 from ..module_utils._core.role.existing.selection import reclaim_unit
 from ..module_utils._core.role.identity.directories import backup_warnings, directory_name
@@ -60,7 +60,7 @@ class ActionModule(Action):
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         _valid, self._arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
-        self._entry_point = entry_points.selected(self._arguments["entry_point"], task_vars)
+        self._entry_point = entry_points.selected_operation(self._arguments["entry_point"], task_vars)
         self._operation = OPERATIONS[self._entry_point]
         self._task_vars = task_vars
         self._role_id = task_vars.get("role_uuid", "")
@@ -95,7 +95,7 @@ class ActionModule(Action):
         needs_address = parsed.variables.get("address") == PLACEHOLDER
         needs_host = needs_address or not self._operation.tolerates_unreadable_hosts
         _raise_if_refusal(check_task(self._task, self._task_vars, parsed.variables.get("group", ""), needs_host))
-        _raise_if_refusal(entry_points.missing_variable(self._entry_point, parsed))
+        _raise_if_refusal(entry_points.check_required_variable(self._entry_point, parsed))
         explicit = self._variables.explicit(self._task)
 
         discovered = self._discover(parsed, explicit, needs_address)
@@ -110,7 +110,7 @@ class ActionModule(Action):
             return self._verify(self._verification_inputs(parsed, discovered, facts))
         except parser.EvaluationError as error:
             causes = list(parsed.errors.values()) or [str(error)]
-            raise Refused(combined(invalid_variables(causes))) from None
+            raise Refused(combine_refusals(invalid_variables(causes))) from None
 
     def _discover(self, parsed: parser.Parsed, explicit: list[str], needs_address: bool) -> Discovered:
         """Finds the host's etcd instances, and derives defaults from them. `explicit` names the user's variables."""
@@ -208,7 +208,7 @@ class ActionModule(Action):
         misspelled = misspellings.misspellings(map(str, self._task_vars), extra_variables(self._loader), stray_text)
         refusals = list(check_spelling(options, misspelled))
         if refusals:
-            raise Refused(combined(refusals))
+            raise Refused(combine_refusals(refusals))
 
     def _warn_of_names(self, parsed: parser.Parsed) -> None:
         """Warns about unknown role variables and deprecated names."""

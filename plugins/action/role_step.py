@@ -9,7 +9,7 @@ import pkgutil
 import typing as t
 
 from ..module_utils._client.errors import EtcdError
-from ..module_utils._module.results import failure
+from ..module_utils._module.results import failure_result
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..plugin_utils import _leases, _steps
 from ..plugin_utils._action import Action, Result
@@ -46,9 +46,9 @@ class ActionModule(Action):
         except End as end:
             result = end.result
         except (Refused, EtcdError) as cause:
-            result = {"failed": True, **failure(cause)}
+            result = {"failed": True, **failure_result(cause)}
         Loop.previous_item_failed = bool(result.get("failed"))
         if result.get("failed") and not self._task.ignore_errors:
             _leases.update(step.host, has_failed=True)
-            result = diagnosis.explain(step, arguments["name"], result)
+            result = diagnosis.explain_failure(step, arguments["name"], result)
         return step.result(result)

@@ -263,13 +263,13 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         """Adds a host with its groups and variables, and applies `compose`, `groups` and `keyed_groups` to it."""
         for group in host.groups:
             self.inventory.add_host(host.name, group=group)
-        variables = _harmless(host.variables)
+        variables = _prevent_templating(host.variables)
         self._set_host_variables(host.name, variables)
         strict = self.get_option("strict")
         composed = self.get_option("compose")
         self._set_composite_vars(composed, variables, host.name, strict)
         host_vars = self.inventory.get_host(host.name).vars
-        composed_vars = {name: _harmless(value) for name, value in host_vars.items() if name in composed}
+        composed_vars = {name: _prevent_templating(value) for name, value in host_vars.items() if name in composed}
         self._set_host_variables(host.name, composed_vars)
         self._add_host_to_composed_groups(self.get_option("groups"), variables, host.name, strict)
         self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, host.name, strict)
@@ -285,7 +285,7 @@ def _is_in_environment(spec: dict[str, t.Any]) -> bool:
     return any(os.environ.get(variable) for variable in variables)
 
 
-def _harmless(value: t.Any) -> t.Any:
+def _prevent_templating(value: t.Any) -> t.Any:
     """Returns a value that is protected from templating, so that a member name cannot run code on the controller.
 
     Text that cannot be code is trusted, since Ansible writes any other as a dictionary (`__ansible_unsafe`) into
@@ -294,7 +294,7 @@ def _harmless(value: t.Any) -> t.Any:
     if isinstance(value, str):
         return as_data(value) if _TEMPLATE_CHARACTERS.search(value) else trust_as_template(value)
     if isinstance(value, list):
-        return [_harmless(part) for part in value]
+        return [_prevent_templating(part) for part in value]
     if isinstance(value, dict):
-        return {key: _harmless(part) for key, part in value.items()}
+        return {key: _prevent_templating(part) for key, part in value.items()}
     return value

@@ -175,7 +175,11 @@ error:
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION_TOGETHER
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_role import ARGUMENTS, ensure, option_problem
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_role import (
+    ARGUMENTS,
+    manage_role,
+    option_problem,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
@@ -188,7 +192,7 @@ def main() -> None:
     problem = option_problem(module.params)
     if problem:
         module.fail_json(msg=problem, changed=False, done=[])
-    run_module(module, lambda: ensure(module.params, module.check_mode))
+    run_module(module, lambda: manage_role(module.params, module.check_mode))
 
 
 if __name__ == "__main__":

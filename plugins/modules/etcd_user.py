@@ -199,7 +199,11 @@ error:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_user import ARGUMENTS, ensure, option_problem
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_user import (
+    ARGUMENTS,
+    manage_user,
+    option_problem,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
@@ -213,7 +217,7 @@ def main() -> None:
     problem = option_problem(module.params)
     if problem:
         module.fail_json(msg=problem, changed=False, done=[])
-    run_module(module, lambda: ensure(module.params, module.check_mode))
+    run_module(module, lambda: manage_user(module.params, module.check_mode))
 
 
 if __name__ == "__main__":

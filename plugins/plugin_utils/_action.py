@@ -25,7 +25,7 @@ from ._compat import ANSIBLE_VERSION, fail_with_text, overlooked_failures
 from ._excluded import as_excluded_host
 from ._progress import task_start
 from ._secrecy import conceal_commands, hidden_if_sensitive, without_credentials
-from ._target import CALLER_CONTEXT, Target, controller, other_host
+from ._target import CALLER_CONTEXT, Target, controller_target, host_target
 
 Result = t.Dict[str, t.Any]
 
@@ -80,7 +80,7 @@ class Action(ActionBase):  # type: ignore[misc]
         is_called_by_action = CALLER_CONTEXT in variables
         if result.get("failed") and is_in_role:
             result = with_earlier_consents(result, self.options(variables), self.context)
-        result = advice.worded(result, self.context, keeps_remedies=is_in_role and is_called_by_action)
+        result = advice.render_advice(result, self.context, keeps_remedies=is_in_role and is_called_by_action)
         if result.get("failed") and "module_stderr" not in result and self._shortens_failure(variables):
             return fail_with_text(failure_text(result), brief_result(result))
         if is_called_by_action:
@@ -96,14 +96,14 @@ class Action(ActionBase):  # type: ignore[misc]
     def target(self, host: str, is_ca_host: bool = False) -> Target:
         """Returns the target that runs modules on `host`. Its connection is reused until the task ends."""
         if (host, is_ca_host) not in self._targets:
-            target = other_host(self, host, is_ca_host)
+            target = host_target(self, host, is_ca_host)
             self._targets[host, is_ca_host] = target
             self._connections.callback(target.connection.close)
         return self._targets[host, is_ca_host]
 
     @cached_property
     def controller(self) -> Target:
-        return controller(self)
+        return controller_target(self)
 
     def _execute(self, variables: dict[str, t.Any]) -> Result:
         """Calls `execute`, for a host outside --limit with that host's variables. Refuses if a task was skipped."""

@@ -10,13 +10,13 @@ import typing as t
 from ..module_utils._core.backup.backups import HostBackups, backups_on
 from ..module_utils._core.diagnosis.observation import Observation, Result
 from ..module_utils._core.state.finding import Finding
-from ..module_utils._operations.backup.catalog import listing
+from ..module_utils._operations.backup.catalog import build_listing
 from ..module_utils._operations.host.job_status import controller_backups
 
 
 def all_backups(hosts: t.Iterable[Result], backup_dir: str) -> list[HostBackups]:
     """Returns the state of the backups on each inspected host, and in `backup_dir` on the controller."""
-    newest = next((backup for backup in listing(backup_dir)["backups"] if not backup["replay"]), None)
+    newest = next((backup for backup in build_listing(backup_dir)["backups"] if not backup["replay"]), None)
     backups: list[HostBackups] = []
     for host in hosts:
         backups += backups_on(host)

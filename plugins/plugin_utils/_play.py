@@ -9,7 +9,7 @@ import typing as t
 
 from ansible.plugins.loader import strategy_loader
 
-from ..module_utils._core.options.controller import missing_group
+from ..module_utils._core.options.controller import missing_group_refusal
 from ..module_utils._core.refusals.refusal import STRATEGY_UNSUPPORTED, Refusal
 from ..module_utils._core.role.run.play import check_keywords
 from ..module_utils._core.role.run.state import EXCLUDED_HOST
@@ -49,7 +49,7 @@ def check_task(task: t.Any, task_vars: t.Mapping[str, t.Any], group: str, needs_
     # A playbook runs on localhost if its group has no hosts.
     if IN_PLAYBOOK in task_vars and host == "localhost" and host not in members:
         configured_groups = (task_vars["hostvars"][name].get("etcd_cluster_group") for name in groups["all"])
-        return missing_group(group, groups, configured_groups)
+        return missing_group_refusal(group, groups, configured_groups)
     # The role itself inspects the hosts outside --limit in a task that runs once.
     if task_vars.get("ansible_role_name") != ROLE or EXCLUDED_HOST in task_vars:
         return None

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..module_utils._core.role.data.disposal import planned
+from ..module_utils._core.role.data.disposal import decided_disposal
 from ..module_utils._core.role.data.former_hosts import leaving_host
 from ..module_utils._core.role.run.group import lease_host, other_host, query_host
 from ..module_utils._core.role.run.requests import survivor_host
@@ -38,7 +38,7 @@ CA_HOST = Place(lambda run: run.desired["ca_host"] if run.desired["ca_is_remote"
 QUERY_HOST = Place(query_host)
 FIRST_HOST = Place(lease_host)
 SURVIVOR = Place(survivor_host)
-BACKUP_HOST = Place(lambda run: planned(run)["backup_host"] or query_host(run))
+BACKUP_HOST = Place(lambda run: decided_disposal(run)["backup_host"] or query_host(run))
 KEYS_HOST = Place(lambda run: run.key_plan["file"]["host"], renews_all=True)
 LEAVING_HOST = Place(lambda run: leaving_host(run) or None)
 # The current items of loops.

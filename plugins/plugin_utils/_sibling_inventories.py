@@ -14,7 +14,7 @@ import re
 import typing as t
 from pathlib import Path
 
-from ..module_utils._core.state.cluster_name import composed
+from ..module_utils._core.state.cluster_name import composed_name
 
 _SUFFIXES = ("", ".yml", ".yaml", ".json", ".ini", ".toml")
 _NAME = re.compile(r"""(?m)^[^#;\n]*\betcd_cluster_name"?\s*[:=]\s*["']?([^"',#}\n]+)""")
@@ -35,7 +35,7 @@ class Inventory(t.NamedTuple):
     hosts: t.Callable[[], t.Iterable[t.AbstractSet[str]]]
 
 
-def matches(directory: Path, pattern: str) -> list[Path]:
+def glob_paths(directory: Path, pattern: str) -> list[Path]:
     """Returns the paths in a directory that match a glob pattern, without hidden and unreadable entries."""
     return sorted(map(Path, glob.glob(os.path.join(glob.escape(str(directory)), pattern))))
 
@@ -55,11 +55,11 @@ def sibling_inventories(inventory: Inventory, base: Path) -> list[str]:
     """
     own_paths = {path.resolve() for path in (inventory.file, *inventory.sources)}
     # The inventories of several directories may link to one script.
-    beside = [path for path in matches(base, "*") if Path(os.path.realpath(path)) not in own_paths]
+    beside = [path for path in glob_paths(base, "*") if Path(os.path.realpath(path)) not in own_paths]
     below = []
     if base != inventory.file.parent.resolve():
         for directory in beside:
-            below += matches(directory, "*")
+            below += glob_paths(directory, "*")
     return [
         *(
             str(path)
@@ -77,11 +77,11 @@ def _has_cluster_of_same_name(file: Path, inventory: Inventory) -> bool:
     lists_group = re.search(rf'(?m)^\[{group}[\]:.]|\b{group}"?:(\s|\{{|#.*$)*"?(hosts|children|vars)"?:', text)
     if not (lists_group or file.name == inventory.file.name):
         return False
-    variable_files = [*matches(file.parent, "group_vars/*"), *matches(file.parent, "group_vars/*/*")]
+    variable_files = [*glob_paths(file.parent, "group_vars/*"), *glob_paths(file.parent, "group_vars/*/*")]
     names: set[str] = set()
     for content in (text, *map(text_of, variable_files)):
-        names.update(composed(name.strip()) for name in _NAME.findall(content))
-    return (names or {DEFAULT_NAME}) == {composed(inventory.name)}
+        names.update(composed_name(name.strip()) for name in _NAME.findall(content))
+    return (names or {DEFAULT_NAME}) == {composed_name(inventory.name)}
 
 
 def _has_our_host(file: Path, inventory: Inventory) -> bool:

@@ -12,7 +12,7 @@ import os
 import typing as t
 
 from ..module_utils._core.state.sizes import size_text
-from ..module_utils._module.results import failure
+from ..module_utils._module.results import failure_result
 from ..module_utils._operations.backup.backups import STAGING_NAME
 from ..module_utils._operations.backup.snapshot import require_disk_space
 from ..module_utils._operations.cluster.exceptions import Refused
@@ -66,7 +66,7 @@ class StagingAction(Action):
                 # Ansible would delete the directory after the task.
                 shell.tmpdir = None
         except Refused as refused:
-            result = {"failed": True, **failure(refused)}
+            result = {"failed": True, **failure_result(refused)}
         finally:
             if "staged" not in result:
                 self._remove_tmp_path(directory, force=True)

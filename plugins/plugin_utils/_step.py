@@ -14,11 +14,11 @@ from ..module_utils._client.errors import EtcdError
 from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals.advice import PROBE_VARIABLE
 from ..module_utils._core.refusals.failure import Failure
-from ..module_utils._core.refusals.refusal import Refusal, combined
+from ..module_utils._core.refusals.refusal import Refusal, combine_refusals
 from ..module_utils._core.role.run.group import connection, lost_vote_ids
 from ..module_utils._core.role.run.state import Run
 from ..module_utils._core.state.votes import LOST_VOTES_VARIABLE
-from ..module_utils._module.results import failure as error_result
+from ..module_utils._module.results import failure_result as error_result
 from ..module_utils._operations.backup.encrypted import Identity
 from . import _plaintext
 from ._action import Action, Result, show
@@ -93,7 +93,7 @@ class Step:
         """Fails the step if there are any refusals. Reports all of them, under the code of the first."""
         all_refusals = list(refusals)
         if all_refusals:
-            self.refuse(combined(all_refusals))
+            self.refuse(combine_refusals(all_refusals))
 
     def refuse(self, refusal: Refusal) -> t.NoReturn:
         raise End({"failed": True, **refusal_result(refusal)})
@@ -282,7 +282,7 @@ class Step:
         return result
 
 
-def tolerated(result: Result) -> Result:
+def without_failure(result: Result) -> Result:
     """Returns the result without the fields that would fail the task, so that a later task can evaluate it."""
     return {name: value for name, value in result.items() if name not in ("failed", "exception")}
 

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from ..module_utils._core.records.discovery import Data
 from ..module_utils._core.records.options import Options
-from ..module_utils._core.role.existing.selection import describe
+from ..module_utils._core.role.existing.selection import describe_instance
 from ..module_utils._core.role.identity.directories import (
     Candidates,
     Place,
@@ -25,11 +25,11 @@ from ..module_utils._core.role.identity.directories import (
     member_labels,
 )
 from ..module_utils._core.role.run.operations import operation_of
-from ..module_utils._core.state.cluster_name import spellings
+from ..module_utils._core.state.cluster_name import unicode_spellings
 from ..module_utils._core.tls.ca_state import CA_PATHS
 from ..module_utils._formats.pki.x509 import InvalidCertificate, read_certificates
 from ..module_utils._operations.backup.catalog import taken_backups
-from ._sibling_inventories import DEFAULT_NAME, Inventory, matches, sibling_inventories, text_of
+from ._sibling_inventories import DEFAULT_NAME, Inventory, glob_paths, sibling_inventories, text_of
 
 _CAS = "etcd-ca"
 _BACKUPS = "etcd-backups"
@@ -47,7 +47,9 @@ def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[
     is_second_cluster = (
         options["service"] != "etcd" and len({str(host.get("etcd_cluster_service")) for host in hosts}) == 1
     )
-    neighbors = [describe(neighbor) for neighbor in options["neighbors"] if is_second_cluster and neighbor["enabled"]]
+    neighbors = [
+        describe_instance(neighbor) for neighbor in options["neighbors"] if is_second_cluster and neighbor["enabled"]
+    ]
     base = _real_base(inventory, paths)
     # The other clusters that have the same default directories.
     rivals = sibling_inventories(inventory, base)
@@ -115,7 +117,7 @@ def _has_only(candidates: Candidates, path: str) -> bool:
 def _as_stored(path: str, name: str) -> str:
     """Returns `path` with the cluster `name` in the Unicode normalization form of an existing directory, if any."""
     parent, _slash, last = path.rpartition("/")
-    for spelling in spellings(name):
+    for spelling in unicode_spellings(name):
         variant = f"{parent}/{last.replace(name, spelling, 1)}"
         if os.path.isdir(variant):
             return variant
@@ -153,9 +155,9 @@ def _existing_directories(inventory: Inventory, kind: str, preferred: t.Sequence
         bases += start.parents
     others = []
     for base in dict.fromkeys(bases):
-        for name in spellings(inventory.name):
-            others += matches(base / kind, glob.escape(name))
-            others += matches(base / kind, glob.escape(name) + "@*")
+        for name in unicode_spellings(inventory.name):
+            others += glob_paths(base / kind, glob.escape(name))
+            others += glob_paths(base / kind, glob.escape(name) + "@*")
     by_real_path: dict[Path, Path] = {}
     for path in filter(os.path.isdir, (*preferred, *others)):
         if path in preferred or _is_trustworthy(path):

@@ -109,7 +109,7 @@ def _could_not_unpack(result: Data) -> bool:
     return bool(_NO_ROOM.search(output)) and "_ansiballz_main" in output and "invoke_module" not in output
 
 
-def other_host(caller: t.Any, host: str, is_ca_host: bool) -> Target:
+def host_target(caller: t.Any, host: str, is_ca_host: bool) -> Target:
     """Returns a target with the connection and the variables that a play on `host` would have.
 
     The CA host is used with `become`, and with the inventory's interpreter for it, which has `cryptography`.
@@ -124,7 +124,7 @@ def other_host(caller: t.Any, host: str, is_ca_host: bool) -> Target:
     return Target(caller, *host_connection(task, templar), templar, variables)
 
 
-def controller(caller: t.Any) -> Target:
+def controller_target(caller: t.Any) -> Target:
     """Returns a target for the controller, to which no variable of the user applies."""
     context = PlayContext()
     connection = new_connection(CONTROLLER_CONNECTION, context)

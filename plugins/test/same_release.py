@@ -60,7 +60,7 @@ def same_release(version: str | None, release: str) -> bool:
     # Imported lazily, because every Ansible worker loads test plugins again.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
 
-    return versions.same_release(str(version or ""), str(release))
+    return versions.is_same_release(str(version or ""), str(release))
 
 
 class TestModule:

@@ -12,7 +12,7 @@ import pytest
 
 from etcd_testbed.docker.engine import connect
 from tests.integration.modules import driver
-from tests.support.differences import newest_here
+from tests.support.differences import default_release
 from tests.support.documentation import errors_of_result
 
 HERE = Path(__file__).parent
@@ -67,7 +67,7 @@ def is_quick(item: pytest.Item) -> bool:
     if item.get_closest_marker("slow") or item.path.relative_to(HERE).parts[0] in NOT_QUICK:
         return False
     parameters = getattr(item, "callspec", None)
-    return parameters is None or parameters.params.get("version", newest_here()) in (None, newest_here())
+    return parameters is None or parameters.params.get("version", default_release()) in (None, default_release())
 
 
 def is_first_of_its_function(item: pytest.Item, seen: set[str]) -> bool:

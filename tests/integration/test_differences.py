@@ -347,7 +347,7 @@ def test_a_test_runs_once_for_each_answer_and_on_the_newest_release_here(
     monkeypatch: pytest.MonkeyPatch, newest: str, depends_on: list, tested: tuple
 ):
     monkeypatch.delenv(differences.CHOICE, raising=False)
-    monkeypatch.setattr(differences, "newest_here", lambda: newest)
+    monkeypatch.setattr(differences, "default_release", lambda: newest)
     assert differences.releases_of(depends_on) == tested
 
 

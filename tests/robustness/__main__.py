@@ -17,7 +17,7 @@ from random import SystemRandom
 from etcd_testbed import releases
 from etcd_testbed.releases import ReleaseMissing
 
-from .again import recorded, shorten
+from .again import load_report, shorten
 from .carry_out import carry_out, steps_of
 from .compare import compare
 from .composer import compose
@@ -26,7 +26,7 @@ from .mirror import side_by_side
 from .properties import ALWAYS, SOMETIMES, Count, unmet
 from .report import page
 from .report.history import RecordUnreadable
-from .search import Total, comparisons, orders, records_of, search, shorten_findings
+from .search import Total, comparisons, orders, records_directory, search, shorten_findings
 from .track_record_table import add_command as add_track_record
 
 WORKERS_PER_PROCESSOR = 4
@@ -58,10 +58,10 @@ def run(arguments: argparse.Namespace) -> int:
         arguments.break_links,
     )
     todo = itertools.islice(all_orders, arguments.runs)
-    shutil.rmtree(records_of(arguments.seed), ignore_errors=True)
+    shutil.rmtree(records_directory(arguments.seed), ignore_errors=True)
     total = search(todo, 60 * arguments.minutes, arguments.workers)
-    tell(total)
-    proves_too_little = tell_unmet(total, arguments.through)
+    print_totals(total)
+    proves_too_little = print_unmet(total, arguments.through)
     if total.findings and arguments.shrink:
         print(f"\nlooking for shorter histories, for {arguments.shrink:g} s", flush=True)
         shortened = shorten_findings(total, SHRINK_ATTEMPTS, arguments.shrink, arguments.workers)
@@ -70,11 +70,11 @@ def run(arguments: argparse.Namespace) -> int:
             print_shortest(record)
         if not shortened:
             print(NO_SHORTER)
-    write_report(records_of(arguments.seed))
+    write_report(records_directory(arguments.seed))
     return 1 if total.findings or total.broken or proves_too_little else 0
 
 
-def tell_unmet(total: Total, through: str) -> bool:
+def print_unmet(total: Total, through: str) -> bool:
     """Prints the properties that were never met. Returns whether there were enough runs to make that a failure."""
     missing = unmet(total.counts, through)
     if missing:
@@ -97,7 +97,7 @@ def compare_releases(arguments: argparse.Namespace) -> int:
     return 1 if unexplained else 0
 
 
-def tell(total: Total) -> None:
+def print_totals(total: Total) -> None:
     steps = total.steps.total()
     print(f"\n{total.runs} runs, {steps} steps, {steps / total.seconds:.1f} steps/s")
     for code, sentence in {**ALWAYS, **SOMETIMES}.items():
@@ -126,7 +126,7 @@ def replay(arguments: argparse.Namespace) -> int:
 
     With --release, also prints how the outcomes on that version differ from the recorded ones.
     """
-    original, seed = recorded(arguments.record)
+    original, seed = load_report(arguments.record)
     plan = original.plan.on(releases.find(arguments.release).version) if arguments.release else original.plan
     failed_report = None
     for number in range(arguments.times):
@@ -144,7 +144,7 @@ def replay(arguments: argparse.Namespace) -> int:
 
 
 def print_shortest(record: Path) -> None:
-    print("shortest: " + ", ".join(map(str, recorded(record)[0].plan.steps)))
+    print("shortest: " + ", ".join(map(str, load_report(record)[0].plan.steps)))
     print(f"  {page.replay_command(record)}", flush=True)
 
 

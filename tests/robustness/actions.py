@@ -21,7 +21,7 @@ MOST_MEMBERS = 5
 MOST_KEYS = 20
 
 
-class NotNow(Exception):
+class StepSkipped(Exception):
     """The step does not apply to the cluster's current state. The plan continues without it."""
 
 
@@ -44,7 +44,7 @@ class Action:
 ACTIONS: dict[str, Action] = {}
 
 
-def about_a_member(name: str, weight: float, candidates: Callable[[Model], list[Node]]) -> Callable:
+def member_action(name: str, weight: float, candidates: Callable[[Model], list[Node]]) -> Callable:
     """Returns a decorator that registers `act(run, node)` as an action on one member."""
 
     def register(act: Callable[[Run, Node], None]) -> Callable[[Run, Node], None]:
@@ -54,7 +54,7 @@ def about_a_member(name: str, weight: float, candidates: Callable[[Model], list[
     return register
 
 
-def about_the_cluster(
+def cluster_action(
     name: str, weight: float, is_possible: Callable[[Model], bool] = lambda model: model.has_quorum, most: int = 1
 ) -> Callable:
     """Returns a decorator that registers `act(run, number)` as an action on the whole cluster."""
@@ -66,9 +66,9 @@ def about_the_cluster(
     return register
 
 
-def special(name: str) -> Callable:
+def scripted_action(name: str) -> Callable:
     """Returns a decorator that registers an action that is too destructive or too slow for random plans."""
-    return about_the_cluster(name, 0, lambda _model: True)
+    return cluster_action(name, 0, lambda _model: True)
 
 
 def with_quorum(fits: Callable[[Node], bool]) -> Callable[[Model], list[Node]]:
@@ -88,57 +88,57 @@ def has_room(model: Model) -> bool:
     return model.has_quorum and len(model.members()) < MOST_MEMBERS
 
 
-@about_the_cluster("add learner", 3, has_room)
+@cluster_action("add learner", 3, has_room)
 def add_learner(run: Run, _number: int) -> None:
     run.add(learner=True)
 
 
-@about_the_cluster("add voter", 2, has_room)
+@cluster_action("add voter", 2, has_room)
 def add_voter(run: Run, _number: int) -> None:
     run.add(learner=False)
 
 
-@about_a_member("start", 6, lambda model: model.members(lambda node: not node.is_started))
+@member_action("start", 6, lambda model: model.members(lambda node: not node.is_started))
 def start(run: Run, node: Node) -> None:
     run.start(node)
 
 
-@about_a_member("promote", 5, with_quorum(lambda node: not node.is_voter))
+@member_action("promote", 5, with_quorum(lambda node: not node.is_voter))
 def promote(run: Run, node: Node) -> None:
     run.promote(node)
 
 
-@about_a_member("remove leader", 1, _up_voters)
+@member_action("remove leader", 1, _up_voters)
 def remove_leader(run: Run, _node: Node) -> None:
     run.remove(run.leader)
 
 
-@about_a_member("remove follower", 1, _up_voters)
+@member_action("remove follower", 1, _up_voters)
 def remove_follower(run: Run, node: Node) -> None:
     run.remove(run.follower(node))
 
 
-@about_a_member("remove learner", 1, with_quorum(lambda node: not node.is_voter))
+@member_action("remove learner", 1, with_quorum(lambda node: not node.is_voter))
 def remove_learner(run: Run, node: Node) -> None:
     run.remove(node)
 
 
-@about_a_member("remove dead", 3, with_quorum(lambda node: node.is_started and not node.is_up))
+@member_action("remove dead", 3, with_quorum(lambda node: node.is_started and not node.is_up))
 def remove_dead(run: Run, node: Node) -> None:
     run.remove(node)
 
 
-@about_a_member("remove unstarted", 1, with_quorum(lambda node: not node.is_started))
+@member_action("remove unstarted", 1, with_quorum(lambda node: not node.is_started))
 def remove_unstarted(run: Run, node: Node) -> None:
     run.remove(node)
 
 
-@about_a_member("update", 1, with_quorum(lambda node: node.is_up))
+@member_action("update", 1, with_quorum(lambda node: node.is_up))
 def update(run: Run, node: Node) -> None:
     run.update(node)
 
 
-@about_a_member("replace dead", 2, with_quorum(lambda node: node.is_started and not node.is_up and node.is_voter))
+@member_action("replace dead", 2, with_quorum(lambda node: node.is_started and not node.is_up and node.is_voter))
 def replace_dead(run: Run, node: Node) -> None:
     run.replace(node)
 
@@ -146,28 +146,28 @@ def replace_dead(run: Run, node: Node) -> None:
 # -- upkeep ------------------------------------------------------------------------------------------------------------
 
 
-@about_the_cluster("put", 6, most=MOST_KEYS)
+@cluster_action("put", 6, most=MOST_KEYS)
 def put(run: Run, number: int) -> None:
     run.clients.put(number)
 
 
-@about_the_cluster("read", 3, lambda model: model.has_quorum, most=MOST_KEYS)
+@cluster_action("read", 3, lambda model: model.has_quorum, most=MOST_KEYS)
 def read(run: Run, number: int) -> None:
     run.clients.read(number)
 
 
-@about_a_member("restart", 1, _up_voters)
+@member_action("restart", 1, _up_voters)
 def restart(run: Run, node: Node) -> None:
     run.stop(node)
     run.start_again(node)
 
 
-@about_a_member("defragment", 1, lambda model: model.members(lambda node: node.is_up))
+@member_action("defragment", 1, lambda model: model.members(lambda node: node.is_up))
 def defragment(run: Run, node: Node) -> None:
     run.ask(node, "/maintenance/defragment")
 
 
-@about_the_cluster("compact", 1)
+@cluster_action("compact", 1)
 def compact(run: Run, _number: int) -> None:
     run.compact()
 
@@ -175,42 +175,42 @@ def compact(run: Run, _number: int) -> None:
 # -- faults ------------------------------------------------------------------------------------------------------------
 
 
-@about_a_member("kill leader", 1, _up_voters)
+@member_action("kill leader", 1, _up_voters)
 def kill_leader(run: Run, _node: Node) -> None:
     run.kill(run.leader)
 
 
-@about_a_member("kill follower", 1, _up_voters)
+@member_action("kill follower", 1, _up_voters)
 def kill_follower(run: Run, node: Node) -> None:
     run.kill(run.follower(node))
 
 
-@about_a_member("kill learner", 0.5, lambda model: [node for node in model.learners if node.is_up])
+@member_action("kill learner", 0.5, lambda model: [node for node in model.learners if node.is_up])
 def kill_learner(run: Run, node: Node) -> None:
     run.kill(node)
 
 
-@about_a_member("start again", 6, lambda model: model.members(lambda node: node.is_started and _is_down(node)))
+@member_action("start again", 6, lambda model: model.members(lambda node: node.is_started and _is_down(node)))
 def start_again(run: Run, node: Node) -> None:
     run.start_again(node)
 
 
-@about_a_member("pause", 1, lambda model: model.members(lambda node: node.is_up))
+@member_action("pause", 1, lambda model: model.members(lambda node: node.is_up))
 def pause(run: Run, node: Node) -> None:
     run.pause(node)
 
 
-@about_a_member("resume", 5, lambda model: model.members(lambda node: node.is_paused))
+@member_action("resume", 5, lambda model: model.members(lambda node: node.is_paused))
 def resume(run: Run, node: Node) -> None:
     run.resume(node)
 
 
-@about_a_member("cut off", 2, lambda model: model.members(lambda node: node.is_up) if model.is_partitionable else [])
+@member_action("cut off", 2, lambda model: model.members(lambda node: node.is_up) if model.is_partitionable else [])
 def cut_off(run: Run, node: Node) -> None:
     run.cut_off(node)
 
 
-@about_a_member("heal", 5, lambda model: model.members(lambda node: node.is_cut_off))
+@member_action("heal", 5, lambda model: model.members(lambda node: node.is_cut_off))
 def heal(run: Run, node: Node) -> None:
     run.heal(node)
 

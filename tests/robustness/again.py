@@ -19,7 +19,7 @@ SHORTEST = ".shortest.jsonl"
 """The file name suffix for the record of a shrunk history."""
 
 
-def recorded(record: Path) -> tuple[Report, str]:
+def load_report(record: Path) -> tuple[Report, str]:
     """Returns the report and the seed of a recorded run, even an unfinished one. Raises RecordUnreadable."""
     entries = entries_of(record)
     finished_steps = [entry for entry in entries if "outcome" in entry]

@@ -9,7 +9,7 @@ from functools import partial
 from itertools import permutations
 from typing import TYPE_CHECKING
 
-from .actions import MOST_MEMBERS, about_a_member, about_the_cluster, has_room, with_quorum
+from .actions import MOST_MEMBERS, cluster_action, has_room, member_action, with_quorum
 from .model import CLIENT_PORT, CLOSED_PORT, EVERYBODY, Model, Node
 
 if TYPE_CHECKING:
@@ -54,17 +54,17 @@ def join_as_voter(run: Run, _number: int, wrong_url: str) -> None:
 
 
 for _port in (CLIENT_PORT, CLOSED_PORT):
-    about_the_cluster(f"join at {_port}", 3, _can_join)(partial(join, wrong_url=_port))
-    about_the_cluster(f"join as voter at {_port}", 1, _can_add)(partial(join_as_voter, wrong_url=_port))
-about_the_cluster("join at blocked port", 3, _can_join)(partial(join, is_blocked=True))
+    cluster_action(f"join at {_port}", 3, _can_join)(partial(join, wrong_url=_port))
+    cluster_action(f"join as voter at {_port}", 1, _can_add)(partial(join_as_voter, wrong_url=_port))
+cluster_action("join at blocked port", 3, _can_join)(partial(join, is_blocked=True))
 
 
-@about_a_member("correct peer url", 2, with_quorum(lambda node: bool(node.wrong_url)))
+@member_action("correct peer url", 2, with_quorum(lambda node: bool(node.wrong_url)))
 def correct_peer_url(run: Run, node: Node) -> None:
     run.update(node)
 
 
-@about_a_member("remove unreachable learner", 12, with_quorum(lambda node: bool(node.peer_fault) and not node.is_voter))
+@member_action("remove unreachable learner", 12, with_quorum(lambda node: bool(node.peer_fault) and not node.is_voter))
 def remove_unreachable_learner(run: Run, node: Node) -> None:
     """Removes the learner. The weight is high because most other changes are refused while a learner exists."""
     run.remove(node)
@@ -73,18 +73,18 @@ def remove_unreachable_learner(run: Run, node: Node) -> None:
 # -- blocked peer ports ------------------------------------------------------------------------------------------------
 
 
-@about_a_member("block peer port", 3, _blockable_members)
+@member_action("block peer port", 3, _blockable_members)
 def block_peer_port(run: Run, node: Node) -> None:
     run.block(node)
 
 
-@about_the_cluster("block one caller", 3, _can_block, MOST_PAIRS)
+@cluster_action("block one caller", 3, _can_block, MOST_PAIRS)
 def block_one_caller(run: Run, number: int) -> None:
     """Blocks one member's connections to another. `number` selects the pair, starting with the newest members."""
     pairs = list(permutations(run.model.members(), 2))
     run.block(*pairs[(number - 1) % len(pairs)])
 
 
-@about_a_member("unblock peer port", 2, lambda model: model.members(lambda node: bool(node.blocked_callers)))
+@member_action("unblock peer port", 2, lambda model: model.members(lambda node: bool(node.blocked_callers)))
 def unblock_peer_port(run: Run, node: Node) -> None:
     run.unblock(node)

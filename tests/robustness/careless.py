@@ -16,8 +16,8 @@ from etcd_testbed.catalogue import numbers
 from etcd_testbed.gateway import GatewayError
 from tests.small_scope import etcd
 
-from .actions import special
-from .inspections import has_to_come, stored_members
+from .actions import scripted_action
+from .inspections import require_eventually, stored_members
 
 if TYPE_CHECKING:
     from .model import Node
@@ -34,13 +34,13 @@ OTHER_KEYS = 10
 """The number of writes that put the foreign cluster ahead. The leader does not compare data older than its own."""
 
 
-@special("judge by the newest rules")
+@scripted_action("judge by the newest rules")
 def judge_by_the_newest_rules(run: Run, _number: int) -> None:
     """Expects the behavior of the newest etcd version for all further membership changes."""
     run.model.rules = etcd.RELEASES[-1].version
 
 
-@special("update to no url")
+@scripted_action("update to no url")
 def update_to_no_url(run: Run, _number: int) -> None:
     """Gives the newest member an empty list of peer URLs, which crashes affected etcd versions."""
     member_id = run.model.members()[0].member_id
@@ -56,7 +56,7 @@ def _wait_for_crash(run: Run) -> None:
         time.sleep(0.02)
 
 
-@special("remove the only voter")
+@scripted_action("remove the only voter")
 def remove_the_only_voter(run: Run, _number: int) -> None:
     """Requests the removal of the only voter, which etcd should refuse."""
     voter = run.leader
@@ -65,7 +65,7 @@ def remove_the_only_voter(run: Run, _number: int) -> None:
     _wait_for_crash(run)
 
 
-@special("shrink to one and crash")
+@scripted_action("shrink to one and crash")
 def shrink_to_one_and_crash(run: Run, _number: int) -> None:
     """Removes one of two members, then kills and restarts the other before any further write."""
     survivor = run.leader
@@ -74,10 +74,10 @@ def shrink_to_one_and_crash(run: Run, _number: int) -> None:
     run.forget(leaving)
     survivor.member.kill()
     survivor.member.restart(wait=False)
-    has_to_come(run, "P10", f"{survivor.name} to serve alone", survivor.member.not_ready_because, ALONE_SECONDS)
+    require_eventually(run, "P10", f"{survivor.name} to serve alone", survivor.member.not_ready_because, ALONE_SECONDS)
 
 
-@special("update to a wrong url")
+@scripted_action("update to a wrong url")
 def update_to_a_wrong_url(run: Run, number: int) -> None:
     """Gives `number` followers peer URLs on which nothing listens, and restarts one. The cluster still looks fine."""
     leader = run.leader
@@ -88,7 +88,7 @@ def update_to_a_wrong_url(run: Run, number: int) -> None:
     node.member.restart()
 
 
-@special("promote through a follower")
+@scripted_action("promote through a follower")
 def promote_through_a_follower(run: Run, _number: int) -> None:
     """Sends the promotion of the newest learner to a follower, and retries while the learner catches up."""
     node = run.model.learners[0]
@@ -101,11 +101,11 @@ def promote_through_a_follower(run: Run, _number: int) -> None:
         except (OSError, GatewayError) as refusal:
             return str(refusal)
 
-    has_to_come(run, "P9", f"{follower.name} to have {node.name} promoted", poll, ANSWER_SECONDS / 2)
+    require_eventually(run, "P9", f"{follower.name} to have {node.name} promoted", poll, ANSWER_SECONDS / 2)
     node.is_voter = True
 
 
-@special("send to the learner")
+@scripted_action("send to the learner")
 def send_to_the_learner(run: Run, _number: int) -> None:
     """Points a dead voter's peer URL at the learner. Uses `localhost`, because etcd rejects duplicate URLs."""
     learner = run.model.learners[0]
@@ -115,7 +115,7 @@ def send_to_the_learner(run: Run, _number: int) -> None:
     voter.peer_urls = [url]
 
 
-@special("start as another cluster")
+@scripted_action("start as another cluster")
 def start_as_another_cluster(run: Run, _number: int) -> None:
     """Bootstraps a separate cluster on the newest member's host, and checks that no corruption alarm is raised."""
     flags = _corruption_check_flags(SECONDS_BETWEEN_COMPARISONS, run.model.release)
@@ -141,7 +141,7 @@ def _corruption_check_flags(seconds: int, release: str) -> dict[str, Any]:
 # -- new clusters by etcd's own tools ----------------------------------------------------------------------------------
 
 
-@special("force anew")
+@scripted_action("force anew")
 def force_anew(run: Run, _number: int) -> None:
     """Kills all members and restarts the former leader alone with --force-new-cluster."""
     survivor = run.leader
@@ -150,7 +150,7 @@ def force_anew(run: Run, _number: int) -> None:
     _force_new_cluster(run, survivor)
 
 
-@special("force anew at rest")
+@scripted_action("force anew at rest")
 def force_anew_at_rest(run: Run, _number: int) -> None:
     """Restarts the leader alone with --force-new-cluster once all writes have reached its database."""
     survivor = run.leader
@@ -158,7 +158,7 @@ def force_anew_at_rest(run: Run, _number: int) -> None:
     _force_new_cluster(run, survivor)
 
 
-@special("put and force anew")
+@scripted_action("put and force anew")
 def put_and_force_anew(run: Run, number: int) -> None:
     """Writes `number` keys, then immediately restarts the leader alone with --force-new-cluster."""
     survivor = run.leader
@@ -189,7 +189,7 @@ def _require_single_member(run: Run, survivor: Node) -> None:
             return f"{refusal}; it lists {[record['name'] for record in survivor.member.own_list()]}"
         return None
 
-    has_to_come(run, "P29", f"{survivor.name} to write alone", poll, ALONE_SECONDS)
+    require_eventually(run, "P29", f"{survivor.name} to write alone", poll, ALONE_SECONDS)
     listed = {record["ID"] for record in gateway.member_list()}
     stored = set(stored_members(survivor, revisions[-1]).present)
     names = {node.member_id: node.name for node in run.model.members()}
@@ -198,7 +198,7 @@ def _require_single_member(run: Run, survivor: Node) -> None:
         run.properties.always("P29", not others, f"{survivor.name} {place} {', '.join(sorted(others))} as well")
 
 
-@special("restore one")
+@scripted_action("restore one")
 def restore_one(run: Run, _number: int) -> None:
     """Stops all members and restores the leader's database as a one-member cluster with etcd's own tool."""
     survivor = run.leader

@@ -26,7 +26,7 @@ from . import (  # noqa: F401  they register steps
     races,
     recovery,
 )
-from .actions import ACTIONS, NotNow
+from .actions import ACTIONS, StepSkipped
 from .model import Model
 from .plan import Plan, Setting, Step
 from .properties import STEP_ENDS, Properties, Violated, Violation
@@ -117,7 +117,7 @@ def _execute_step(run: Run, step: Step) -> None:
         else:
             candidates = action.candidates(run.model)
             action.act(run, candidates[min(step.number, len(candidates)) - 1])
-    except NotNow as reason:
+    except StepSkipped as reason:
         run.outcome = f"{PASSED_OVER}: {reason}"
     run.checks.after_a_step()
     if had_quorum and run.model.has_quorum:

@@ -22,7 +22,7 @@ from tests.integration.modules.driver import arguments_of
 from tests.integration.modules.module_process import ModuleProcess
 from tests.integration.modules.recorded import Recording
 
-from .actions import NotNow, about_a_member, about_the_cluster, has_room
+from .actions import StepSkipped, cluster_action, has_room, member_action
 from .model import Model, Node
 
 if TYPE_CHECKING:
@@ -78,30 +78,30 @@ def _has_voter_to_spare(model: Model) -> bool:
 # -- the network -------------------------------------------------------------------------------------------------------
 
 
-@about_the_cluster("slow links", 1, _can_degrade_links)
+@cluster_action("slow links", 1, _can_degrade_links)
 def slow_links(run: Run, _number: int) -> None:
     run.degrade_links("slow")
 
 
-@about_the_cluster("lossy links", 1, _can_degrade_links)
+@cluster_action("lossy links", 1, _can_degrade_links)
 def lossy_links(run: Run, _number: int) -> None:
     run.degrade_links("lossy")
 
 
-@about_the_cluster("steady links", 2, _can_degrade_links)
+@cluster_action("steady links", 2, _can_degrade_links)
 def steady_links(run: Run, _number: int) -> None:
     """Removes delay and packet loss from all links. Members that are cut off stay cut off."""
     run.degrade_links("steady")
 
 
-@about_a_member("deafen", 1, _partitionable_members)
+@member_action("deafen", 1, _partitionable_members)
 def deafen(run: Run, node: Node) -> None:
     """Drops all peer traffic to the member."""
     run.cluster.cut_off(node.member, "to")
     node.is_up, node.is_cut_off = False, True
 
 
-@about_a_member("mute", 1, _partitionable_members)
+@member_action("mute", 1, _partitionable_members)
 def mute(run: Run, node: Node) -> None:
     """Drops all peer traffic from the member."""
     run.cluster.cut_off(node.member, "from")
@@ -111,7 +111,7 @@ def mute(run: Run, node: Node) -> None:
 # -- hosts -------------------------------------------------------------------------------------------------------------
 
 
-@about_a_member("fill disk", 1, _up_with_quorum)
+@member_action("fill disk", 1, _up_with_quorum)
 def fill_disk(run: Run, node: Node) -> None:
     """Fills the member's disk, writes until the member exits, and frees the disk again."""
     node.member.fill_disk()
@@ -125,14 +125,14 @@ def fill_disk(run: Run, node: Node) -> None:
     run.kill(node)
 
 
-@about_a_member("set clock", 1, _running_members)
+@member_action("set clock", 1, _running_members)
 def set_clock(run: Run, node: Node) -> None:
     """Sets the member's clock a day ahead until its next restart."""
     node.member.set_clock(ahead=DAY)
     node.pid_with_clock_ahead = node.member.pid
 
 
-@about_a_member("wipe disk", 1, _voters_that_can_be_replaced)
+@member_action("wipe disk", 1, _voters_that_can_be_replaced)
 def wipe_disk(run: Run, node: Node) -> None:
     """Deletes a voter's data and replaces the voter. Having lost acknowledged writes, it must not keep its ID."""
     run.kill(node)
@@ -146,7 +146,7 @@ def wipe_disk(run: Run, node: Node) -> None:
         run.join()
 
 
-@about_the_cluster("exchange addresses", 0.5, _has_voter_to_spare)
+@cluster_action("exchange addresses", 0.5, _has_voter_to_spare)
 def exchange_addresses(run: Run, _number: int) -> None:
     """Restarts two followers at each other's address, and then at their own.
 
@@ -171,15 +171,15 @@ def _exchange(first: Node, second: Node) -> None:
     second.member.restart(wait=False)
 
 
-@about_a_member("crash while joining", 2, _unstarted)
+@member_action("crash while joining", 2, _unstarted)
 def crash_while_joining(run: Run, node: Node) -> None:
     """Crashes a joining member after it has received a snapshot and before it applies the snapshot."""
     if run.setting.snapshot_count is None or numbers(run.model.release) >= FIRST_WITH_LONG_LOGS:
-        raise NotNow("the log is never so short that a joiner gets a snapshot")
+        raise StepSkipped("the log is never so short that a joiner gets a snapshot")
     if run.setting.drivers:
-        raise NotNow("clients write, so nobody knows up to which entry the snapshot goes")
+        raise StepSkipped("clients write, so nobody knows up to which entry the snapshot goes")
     if run.model.hanging:
-        raise NotNow("another one hangs")
+        raise StepSkipped("another one hangs")
     run.clients.put(run.setting.snapshot_count + 1)
     node.member.crash_while_joining()
     node.is_started, node.is_clean = True, False
@@ -188,7 +188,7 @@ def crash_while_joining(run: Run, node: Node) -> None:
 # -- runs of the module ------------------------------------------------------------------------------------------------
 
 
-@about_the_cluster("add after a killed run", 0.5, has_room, most=MOST_REQUESTS)
+@cluster_action("add after a killed run", 0.5, has_room, most=MOST_REQUESTS)
 def add_after_a_killed_run(run: Run, number: int) -> None:
     """Kills a module run that adds a learner at request `number`, and lets a second run finish the addition."""
     _skip_without_collection(run)
@@ -212,7 +212,7 @@ def add_after_a_killed_run(run: Run, number: int) -> None:
     run.add(learner=True)
 
 
-@about_the_cluster("add by two runs", 0.5, has_room)
+@cluster_action("add by two runs", 0.5, has_room)
 def add_by_two_runs(run: Run, _number: int) -> None:
     """Adds the same learner from two concurrent module runs."""
     _skip_without_collection(run)
@@ -224,7 +224,7 @@ def add_by_two_runs(run: Run, _number: int) -> None:
 
 def _skip_without_collection(run: Run) -> None:
     if run.setting.through == "etcd":
-        raise NotNow("only the collection can be asked for this")
+        raise StepSkipped("only the collection can be asked for this")
 
 
 def _next_host(run: Run) -> Node:
@@ -236,7 +236,7 @@ def _next_host(run: Run) -> Node:
     return run.model.nodes[-1]
 
 
-@about_a_member("mistype peer url", 0.5, _up_with_quorum)
+@member_action("mistype peer url", 0.5, _up_with_quorum)
 def mistype_peer_url(run: Run, node: Node) -> None:
     """Requests a peer URL on which nothing listens. etcd itself would accept it, and fail at the next fault."""
     _skip_without_collection(run)

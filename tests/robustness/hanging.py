@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 
 from etcd_testbed import waiting
 
-from .actions import special
-from .inspections import has_to_come
+from .actions import scripted_action
+from .inspections import require_eventually
 
 if TYPE_CHECKING:
     from .run import Run
@@ -27,7 +27,7 @@ def _pause_follower(run: Run) -> None:
     run.pause(run.follower(run.leader))
 
 
-@special("end the leader beside one that hangs")
+@scripted_action("end the leader beside one that hangs")
 def end_the_leader(run: Run, _number: int) -> None:
     """Checks that the leader shuts down in time while a follower hangs."""
     _pause_follower(run)
@@ -41,11 +41,11 @@ def end_the_leader(run: Run, _number: int) -> None:
     leader.is_up = False
 
 
-@special("start beside one that hangs")
+@scripted_action("start beside one that hangs")
 def start(run: Run, _number: int) -> None:
     """Checks that the newest member completes its first start while a follower hangs."""
     _pause_follower(run)
     node = run.model.members()[0]
     node.member.start(run.operator.environment(node, run.model), wait=False)
-    has_to_come(run, "P36", f"{node.name} to join", node.member.not_ready_because, START_SECONDS)
+    require_eventually(run, "P36", f"{node.name} to join", node.member.not_ready_because, START_SECONDS)
     node.is_started, node.is_up, node.is_clean = True, True, False

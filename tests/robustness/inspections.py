@@ -17,7 +17,7 @@ from etcd_testbed.catalogue import minor
 from etcd_testbed.cluster import PASSWORD
 from etcd_testbed.gateway import Gateway, GatewayError
 
-from .actions import about_the_cluster, special
+from .actions import cluster_action, scripted_action
 
 if TYPE_CHECKING:
     from .model import Node
@@ -35,7 +35,7 @@ WRITE_SECONDS = 3.0
 METRIC = "etcd_server_is_learner"
 
 
-def has_to_come(run: Run, code: str, what: str, poll: Callable[[], str | None], seconds: float) -> None:
+def require_eventually(run: Run, code: str, what: str, poll: Callable[[], str | None], seconds: float) -> None:
     """Polls until `poll` returns None. Reports a violation of property `code` if that takes longer than `seconds`."""
     try:
         waiting.until(what, poll, seconds)
@@ -105,11 +105,11 @@ COMPARED: dict[str, tuple[Callable[[Record], Any], Callable[[StoredMember], Any]
 """The functions that extract the value for each `compare stored` step from a list entry and from a stored member."""
 for _what, (_listed, _stored) in COMPARED.items():
     _compare = partial(_compare_stored, listed_value=_listed, stored_value=_stored)
-    about_the_cluster(f"compare stored {_what}", 0)(_compare)
-    about_the_cluster(f"compare stored {_what} at the newest", 0)(partial(_compare, only_at_the_newest=True))
+    cluster_action(f"compare stored {_what}", 0)(_compare)
+    cluster_action(f"compare stored {_what} at the newest", 0)(partial(_compare, only_at_the_newest=True))
 
 
-@special("compare storage versions")
+@scripted_action("compare storage versions")
 def compare_storage_versions(run: Run, _number: int) -> None:
     """Checks that each member records the upgrade in its database, which the next minor upgrade requires."""
     wanted = f'"storage":"{minor(run.model.release)}.'
@@ -119,10 +119,10 @@ def compare_storage_versions(run: Run, _number: int) -> None:
             text = gateway.get("/version", WRITE_SECONDS)[1]
             return None if wanted in text else text
 
-        has_to_come(run, "P39", f"{node.name} to note the upgrade", poll, STORAGE_VERSION_SECONDS)
+        require_eventually(run, "P39", f"{node.name} to note the upgrade", poll, STORAGE_VERSION_SECONDS)
 
 
-@special("compare metrics")
+@scripted_action("compare metrics")
 def compare_metrics(run: Run, _number: int) -> None:
     """Checks that the learner metric of each running member matches its role."""
     for node in run.model.members(lambda node: node.is_up):
@@ -132,10 +132,10 @@ def compare_metrics(run: Run, _number: int) -> None:
             lines = gateway.get("/metrics", WRITE_SECONDS)[1].splitlines()
             return None if wanted in lines else str([line for line in lines if line.startswith(METRIC)])
 
-        has_to_come(run, "P5", f"{node.name} to tell {wanted}", poll, METRIC_SECONDS)
+        require_eventually(run, "P5", f"{node.name} to tell {wanted}", poll, METRIC_SECONDS)
 
 
-@special("write")
+@scripted_action("write")
 def write(run: Run, _number: int) -> None:
     """Checks that at least one running voter acknowledges a write."""
 
@@ -149,17 +149,17 @@ def write(run: Run, _number: int) -> None:
                 problem = f"{node.name}: {refusal}"
         return problem
 
-    has_to_come(run, "P10", "a write to be acknowledged", poll, WRITE_SECONDS)
+    require_eventually(run, "P10", "a write to be acknowledged", poll, WRITE_SECONDS)
 
 
-@special("write without the leader")
+@scripted_action("write without the leader")
 def write_without_the_leader(run: Run, number: int) -> None:
     """Kills the leader and checks that the remaining voters accept a write."""
     run.kill(run.leader)
     write(run, number)
 
 
-@special("log in")
+@scripted_action("log in")
 def log_in(run: Run, _number: int) -> None:
     """Logs in at the newest member and checks that it accepts the token that it issued."""
     member = run.model.members()[0].member
@@ -173,4 +173,4 @@ def log_in(run: Run, _number: int) -> None:
             return str(refusal)
         return None
 
-    has_to_come(run, "P23", f"{member.name} to serve with its own token", poll, 0)
+    require_eventually(run, "P23", f"{member.name} to serve with its own token", poll, 0)

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from etcd_testbed import waiting
 from etcd_testbed.gateway import GatewayError, encoded
 
-from .actions import special
+from .actions import scripted_action
 from .traffic.watching import messages
 
 if TYPE_CHECKING:
@@ -33,7 +33,7 @@ LARGE_KEYS = 192
 SECONDS_WITH_LARGE_KEYS = 60.0
 
 
-@special("catch up while watched")
+@scripted_action("catch up while watched")
 def catch_up_while_watched(run: Run, _number: int) -> None:
     """Checks that a watch on a follower neither skips nor repeats revisions when the follower gets a snapshot."""
     leader = run.leader
@@ -52,7 +52,7 @@ def catch_up_while_watched(run: Run, _number: int) -> None:
     run.properties.always("P30", not jumps, f"the watch of {node.name} went from revision to revision: {jumps[:3]}")
 
 
-@special("defragment while catching up")
+@scripted_action("defragment while catching up")
 def defragment_while_catching_up(run: Run, _number: int) -> None:
     """Defragments a follower repeatedly while it gets a snapshot, then restarts it and checks its revision."""
     leader = run.leader

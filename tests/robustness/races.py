@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING
 from etcd_testbed import Member, waiting
 from etcd_testbed.gateway import Gateway, GatewayError
 
-from .actions import special
-from .inspections import WRITE_SECONDS, has_to_come
+from .actions import scripted_action
+from .inspections import WRITE_SECONDS, require_eventually
 
 if TYPE_CHECKING:
     from .run import Run
@@ -35,7 +35,7 @@ def _unused_peer_url(attempt: int) -> str:
     return f"http://127.0.0.1:{attempt}"
 
 
-@special("promote at once")
+@scripted_action("promote at once")
 def promote_at_once(run: Run, number: int) -> None:
     """Adds an unstarted learner through a follower, and asks the leader to promote it before applying the addition."""
     leader = _persistent_connection(run, run.leader.member)
@@ -49,7 +49,7 @@ def promote_at_once(run: Run, number: int) -> None:
         follower.member_remove(member_id)
 
 
-@special("remove at once")
+@scripted_action("remove at once")
 def remove_at_once(run: Run, number: int) -> None:
     """Adds and immediately removes a learner `number` times, and checks that the leader responds in time."""
     leader = _persistent_connection(run, run.leader.member)
@@ -61,7 +61,7 @@ def remove_at_once(run: Run, number: int) -> None:
         run.properties.always("P27", True)
 
 
-@special("remove and ask")
+@scripted_action("remove and ask")
 def remove_and_ask(run: Run, _number: int) -> None:
     """Removes a follower while polling its status, and checks that it exits cleanly."""
     node = run.follower(run.model.voters[0])
@@ -85,7 +85,7 @@ def remove_and_ask(run: Run, _number: int) -> None:
     run.forget(node)
 
 
-@special("start and write")
+@scripted_action("start and write")
 def start_and_write(run: Run, _number: int) -> None:
     """Checks that a write is acknowledged while the newest member starts for the first time."""
     node = run.model.members()[0]
@@ -100,13 +100,13 @@ def start_and_write(run: Run, _number: int) -> None:
         except (OSError, GatewayError) as refusal:
             return str(refusal)
 
-    has_to_come(run, "P12", "a write to be acknowledged", poll, WRITE_SECONDS - (time.monotonic() - began))
+    require_eventually(run, "P12", "a write to be acknowledged", poll, WRITE_SECONDS - (time.monotonic() - began))
     node.member.wait_ready()
     node.is_started = node.is_up = True
     node.is_clean = False
 
 
-@special("defragment and kill")
+@scripted_action("defragment and kill")
 def defragment_and_kill(run: Run, number: int) -> None:
     """Defragments a follower before it has committed the latest write, then kills and restarts it, `number` times."""
     node = run.follower(run.leader)

@@ -16,8 +16,8 @@ from etcd_testbed.cluster import PASSWORD
 from etcd_testbed.gateway import Gateway
 from tests.integration.modules.driver import run_main
 
-from .actions import MOST_MEMBERS, NotNow, about_the_cluster, special
-from .inspections import has_to_come
+from .actions import MOST_MEMBERS, StepSkipped, cluster_action, scripted_action
+from .inspections import require_eventually
 from .model import Model, Node
 from .traffic.watching import ALL_KEYS
 
@@ -47,14 +47,14 @@ def _all_are_up(model: Model) -> bool:
 # -- releases ----------------------------------------------------------------------------------------------------------
 
 
-@about_the_cluster("upgrade", 1, _all_are_up)
+@cluster_action("upgrade", 1, _all_are_up)
 def upgrade(run: Run, _number: int) -> None:
     """Performs a rolling upgrade to the next version in `Setting.upgrades_to`."""
     newer = [release for release in run.setting.upgrades_to if numbers(release) > numbers(run.model.release)]
     if not newer:
-        raise NotNow("the setting names no newer release")
+        raise StepSkipped("the setting names no newer release")
     if minor(run.model.release) == "3.4" and _has_authentication(run):
-        raise NotNow("from 3.4 nobody is upgraded with authentication on")
+        raise StepSkipped("from 3.4 nobody is upgraded with authentication on")
     # Without this write, 3.5 reapplies the membership changes that 3.4 has made since the last write.
     run.clients.put(1)
     _roll_out_release(run, newer[0])
@@ -65,10 +65,10 @@ def upgrade(run: Run, _number: int) -> None:
         text = member.gateway.get("/version", VERSION_SECONDS)[1]
         return None if f'"etcdcluster":"{wanted}.' in text else text
 
-    has_to_come(run, "P10", f"the cluster to be one of {wanted}", poll, VERSION_SECONDS)
+    require_eventually(run, "P10", f"the cluster to be one of {wanted}", poll, VERSION_SECONDS)
 
 
-@special("start with the next release")
+@scripted_action("start with the next release")
 def start_with_the_next_release(run: Run, _number: int) -> None:
     """Starts the newest member for the first time, on the upgrade's target version. The others keep their version."""
     node = run.model.members()[0]
@@ -76,7 +76,7 @@ def start_with_the_next_release(run: Run, _number: int) -> None:
     run.start(node)
 
 
-@about_the_cluster("downgrade", 1, _all_are_up)
+@cluster_action("downgrade", 1, _all_are_up)
 def downgrade(run: Run, _number: int) -> None:
     """Performs a rolling downgrade to the version before the last upgrade."""
     older = [
@@ -85,9 +85,9 @@ def downgrade(run: Run, _number: int) -> None:
         if numbers(release) < numbers(run.model.release)
     ]
     if not older or numbers(run.model.release) < FIRST_WITH_DOWNGRADE:
-        raise NotNow("there is no way back")
+        raise StepSkipped("there is no way back")
     if run.model.learners:
-        raise NotNow("with a learner, no downgrade ends")
+        raise StepSkipped("with a learner, no downgrade ends")
     options = {**run.cluster.connection, "release": older[-1], "wait_timeout": VERSION_SECONDS}
     _run_module(run, "etcd_downgrade", state="enabled", **options)
     _roll_out_release(run, older[-1])
@@ -110,16 +110,16 @@ def _roll_out_release(run: Run, release: str) -> None:
 # -- authentication ----------------------------------------------------------------------------------------------------
 
 
-@about_the_cluster("enable authentication", 0.25, _all_are_up)
+@cluster_action("enable authentication", 0.25, _all_are_up)
 def enable_authentication(run: Run, _number: int) -> None:
     if _has_authentication(run):
-        raise NotNow("it is on")
+        raise StepSkipped("it is on")
     run.clients.judge()
     run.cluster.enable_auth()
     run.clients.begin()
 
 
-@special("add user")
+@scripted_action("add user")
 def add_user(run: Run, _number: int) -> None:
     """Adds a non-root user who may write all keys. etcd looks up permissions only for non-root users."""
     gateway = run.leader.member.gateway
@@ -129,7 +129,7 @@ def add_user(run: Run, _number: int) -> None:
     gateway.call("/auth/user/grant", {"user": USER, "role": USER})
 
 
-@special("put as the user")
+@scripted_action("put as the user")
 def put_as_the_user(run: Run, number: int) -> None:
     """Writes `number` keys through the leader as the non-root user."""
     member = run.leader.member
@@ -146,7 +146,7 @@ def _has_authentication(run: Run) -> bool:
 # -- snapshots and new clusters ----------------------------------------------------------------------------------------
 
 
-@about_the_cluster("snapshot", 0.5)
+@cluster_action("snapshot", 0.5)
 def snapshot(run: Run, _number: int) -> None:
     """Saves a snapshot and checks that it contains the last acknowledged revision."""
     _save_snapshot(run)
@@ -165,7 +165,7 @@ def _path_of_snapshot(node: Node) -> Path:
     return node.member.data_dir.with_name("snapshot.db")
 
 
-@about_the_cluster("restore", 0.25, _all_are_up)
+@cluster_action("restore", 0.25, _all_are_up)
 def restore(run: Run, _number: int) -> None:
     """Saves a snapshot, kills all members, and restores the snapshot as a new cluster."""
     run.clients.judge()
@@ -173,7 +173,7 @@ def restore(run: Run, _number: int) -> None:
     run.clients.begin()
 
 
-@about_the_cluster("recover", 0.25, _all_are_up)
+@cluster_action("recover", 0.25, _all_are_up)
 def recover(run: Run, _number: int) -> None:
     """Kills all members and creates a new cluster from the data directory with the most recent log."""
     run.clients.judge()

@@ -17,7 +17,7 @@ from tests.small_scope import promises
 from tests.small_scope.situations import Situation
 
 from .checks import SETTLE_SECONDS
-from .inspections import has_to_come
+from .inspections import require_eventually
 from .model import Model, Node
 from .operator import Answer
 
@@ -40,7 +40,7 @@ def is_reachable(model: Model, node: Node, state: str) -> bool:
     return state == PRESENT or (state == PROMOTED and not node.wrong_url)
 
 
-def justified(run: Run, node: Node, state: str, ask: Callable[[], Answer]) -> Callable[[], Answer]:
+def with_refusal_checks(run: Run, node: Node, state: str, ask: Callable[[], Answer]) -> Callable[[], Answer]:
     """Wraps the request for a change, so that an unjustified refusal is a violation if it lasts.
 
     A member that has just come back counts as dead or unreachable for a moment.
@@ -48,7 +48,7 @@ def justified(run: Run, node: Node, state: str, ask: Callable[[], Answer]) -> Ca
     if is_reachable(run.model, node, state):
         ask = partial(_retry, run, "P41", f"{node.name} to be {state}, which is reachable", _is_unreachable, ask)
     if is_harmless(run.model, node, state):
-        is_refused = partial(is_for_the_quorum, run.model)
+        is_refused = partial(is_quorum_refusal, run.model)
         ask = partial(_retry, run, "P37", f"{node.name} to be {state}, which does no harm", is_refused, ask)
     return ask
 
@@ -57,7 +57,7 @@ def _is_unreachable(answer: Answer) -> bool:
     return answer.words == PEER_URL_UNREACHABLE
 
 
-def is_for_the_quorum(model: Model, answer: Answer) -> bool:
+def is_quorum_refusal(model: Model, answer: Answer) -> bool:
     """Returns whether the change was refused to protect the quorum.
 
     Returns False for a slow run in which a serving member counted as unhealthy, because that may have been a timeout.
@@ -74,5 +74,5 @@ def _retry(run: Run, code: str, what: str, is_refused: Callable[[Answer], bool],
         answers.append(ask())
         return answers[-1].words if is_refused(answers[-1]) else None
 
-    has_to_come(run, code, what, poll, SETTLE_SECONDS)
+    require_eventually(run, code, what, poll, SETTLE_SECONDS)
     return answers[-1]

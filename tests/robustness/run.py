@@ -18,7 +18,7 @@ from tests.small_scope import etcd
 from tests.small_scope.etcd import TurnedDown
 
 from . import inspections, refusals, tolerance
-from .actions import NotNow
+from .actions import StepSkipped
 from .checks import REQUEST_SECONDS, SETTLE_SECONDS, Checks
 from .clients import Clients
 from .model import CLIENT_PORT, EVERYBODY, LINKS, Model, Node
@@ -70,7 +70,7 @@ class Run:
         try:
             return self._node_of(self.cluster.leader)
         except waiting.NotInTime as error:
-            raise NotNow(str(error)) from None
+            raise StepSkipped(str(error)) from None
 
     def follower(self, preferred: Node) -> Node:
         """Returns `preferred` unless it leads, otherwise the newest follower. Skips the step if there is none."""
@@ -78,7 +78,7 @@ class Run:
         for node in (preferred, *self.model.healthy_voters):
             if node is not leader:
                 return node
-        raise NotNow("nobody follows")
+        raise StepSkipped("nobody follows")
 
     def _node_of(self, member: Member) -> Node:
         return next(node for node in self.model.nodes if node.member is member)
@@ -156,7 +156,7 @@ class Run:
     def remove(self, node: Node) -> None:
         """Requests the removal of a member and, if it succeeds, kills the process as when decommissioning a host."""
         if self.setting.through == "etcd" and self.model.voters == [node]:
-            raise NotNow("etcd removes the only voter, and panics")
+            raise StepSkipped("etcd removes the only voter, and panics")
         leads = node.is_up and node.is_voter and self.leader is node
 
         def predict(cluster: etcd.Cluster) -> etcd.Cluster:
@@ -233,7 +233,7 @@ class Run:
         acceptance and refusal are allowed.
         """
         if self.setting.through == "collection" and is_certain:
-            ask = refusals.justified(self, node, state, ask)
+            ask = refusals.with_refusal_checks(self, node, state, ask)
         before = self.cluster.member_list()
         refusal, loses_quorum = _expected_outcome(rule, self.model.as_etcd_has_it())
         spare, has_dead_voter = self.model.spare, len(self.model.healthy_voters) < len(self.model.voters)
@@ -270,12 +270,12 @@ class Run:
         A joining member queries its peers for the list, and would wait for those that hang.
         """
         if self.model.hanging:
-            raise NotNow("another one hangs")
+            raise StepSkipped("another one hangs")
         if (not self.model.has_quorum and not node.is_voter) or not self.model.healthy_voters:
-            raise NotNow("nobody leads who could tell it the members")
+            raise StepSkipped("nobody leads who could tell it the members")
         reachable = self.model.members(lambda peer: peer.is_up and node.can_connect_to(peer))
         if not reachable or not set(reachable) <= set(self.model.serving):
-            raise NotNow("it would get no member list, or an outdated one")
+            raise StepSkipped("it would get no member list, or an outdated one")
         environment = self.operator.environment(node, self.model)
         node.member.start(environment, wait=not self.model.has_broken_links, timeout=FIRST_START_SECONDS)
         node.is_started, node.is_clean = True, False
@@ -284,7 +284,7 @@ class Run:
     def start_again(self, node: Node) -> None:
         """Restarts a stopped member. Without a quorum, does not wait for a learner, which cannot become ready."""
         if self.setting.checks_corruption and self.model.hanging:
-            raise NotNow("before it serves, it asks all others for their hashes, and one hangs")
+            raise StepSkipped("before it serves, it asks all others for their hashes, and one hangs")
         node.member.restart(wait=not self.model.has_broken_links and (node.is_voter or self.model.has_quorum))
         self._mark_up(node)
 

@@ -33,7 +33,7 @@ MOST_STEPS = 30
 PROGRESS_INTERVAL_SECONDS = 10.0
 
 
-def records_of(seed: int) -> Path:
+def records_directory(seed: int) -> Path:
     """Returns the directory for the records of all runs with this seed."""
     return OUTPUT / str(seed)
 
@@ -60,7 +60,7 @@ class Order:
 
     @property
     def record(self) -> Path:
-        return records_of(self.seed) / f"{self.number}.jsonl"
+        return records_directory(self.seed) / f"{self.number}.jsonl"
 
 
 @dataclass
@@ -86,7 +86,7 @@ class Total:
             self.findings.append((order, report))
 
 
-def one(order: Order) -> Report:
+def run_order(order: Order) -> Report:
     """Generates the order's random plan and executes it."""
     rng = Random(order.name)
     setting = random_setting(
@@ -150,11 +150,11 @@ def search(todo: Iterator[Order], seconds: float, workers: int) -> Total:
     total = Total()
     todo = itertools.takewhile(lambda _order: time.monotonic() < began + seconds, todo)
     with _pool(workers) as pool:
-        running = {pool.submit(one, order): order for order in itertools.islice(todo, workers)}
+        running = {pool.submit(run_order, order): order for order in itertools.islice(todo, workers)}
         while running:
             for future in wait(running, PROGRESS_INTERVAL_SECONDS, FIRST_COMPLETED).done:
                 order = running.pop(future)
-                running |= {pool.submit(one, order): order for order in itertools.islice(todo, 1)}
+                running |= {pool.submit(run_order, order): order for order in itertools.islice(todo, 1)}
                 if problem := future.exception():
                     total.broken.append(order)
                     print(f"  {order.name} etcd {order.release} broke off: {problem!r}"[:300], flush=True)
@@ -190,6 +190,6 @@ def comparisons(todo: Sequence[Order], other_release: str, workers: int) -> Iter
 
 
 def _comparison(order: Order, other_release: str) -> Comparison:
-    report = one(order)
+    report = run_order(order)
     plan = report.plan.on(other_release)
     return compare(report, carry_out(plan.setting, steps_of(plan), order.name))

@@ -30,14 +30,14 @@ class Key(NamedTuple):
         return self.identity.read_text().split()[-1]
 
 
-def installed(program: str) -> str:
+def installed_program(program: str) -> str:
     """Returns the path of one of age's programs in PATH. If it is missing, skips the test, or fails it on CI."""
     return shutil.which(program) or _skip_or_fail_on_ci("age is missing: install it, or run .ci/machine")
 
 
 def new_key(path: Path) -> Key:
     """Makes the default kind of key with the age in PATH."""
-    return _generate(installed("age-keygen"), path)
+    return _generate(installed_program("age-keygen"), path)
 
 
 def new_key_of(version: str, path: Path) -> Key:

@@ -145,7 +145,7 @@ def run(arguments: Sequence[str], directory: Path, environment: Mapping[str, str
     return [event for event in PlaybookRun(arguments, directory, environment) if isinstance(event, TaskEnded)]
 
 
-def printed(arguments: Sequence[str], directory: Path) -> str:
+def playbook_output(arguments: Sequence[str], directory: Path) -> str:
     """Runs a playbook and returns its plain text output."""
     playbook = PlaybookRun(arguments, directory)
     list(playbook)

@@ -276,7 +276,7 @@ def rows_on_releases(rows: Iterable[Any], difference: Difference, among: Collect
 
 
 @functools.cache
-def newest_here() -> str:
+def default_release() -> str:
     """Returns this machine's default etcd release, or the newest tested release if none is installed.
 
     Tests that depend on no Difference run on this release.
@@ -314,7 +314,7 @@ def releases_of(differences: Iterable[Difference]) -> tuple[str, ...]:
     """Returns the releases for a test, oldest first: one for each behavior of each difference, and the default."""
     if chosen := os.environ.get(CHOICE):
         return (chosen,)
-    newest = newest_here()
+    newest = default_release()
     wanted = {newest}.union(*(difference.releases_to_test(newest) for difference in differences))
     return tuple(sorted(wanted, key=releases.numbers))
 

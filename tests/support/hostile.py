@@ -82,13 +82,13 @@ def frame(kind: int, flags: int, content: bytes, stream: int = 1) -> bytes:
     return len(content).to_bytes(3, "big") + bytes((kind, flags)) + stream.to_bytes(4, "big") + content
 
 
-def searched(examples: int) -> settings:
+def fuzz_settings(examples: int) -> settings:
     """Returns Hypothesis settings with this number of examples, unless HOSTILE_EXAMPLES overrides it."""
     return settings(max_examples=int(os.environ.get("HOSTILE_EXAMPLES", examples)))
 
 
 @st.composite
-def altered(draw: st.DrawFn, *originals: bytes) -> bytes:
+def mutated_bytes(draw: st.DrawFn, *originals: bytes) -> bytes:
     """Draws one of the originals, with bytes overwritten, deleted or inserted in up to four places."""
     content = bytearray(draw(st.sampled_from(originals)))
     for _place in range(draw(st.integers(0, 4))):

@@ -22,11 +22,11 @@ def pytest_terminal_summary(terminalreporter: TerminalReporter) -> None:
     if not skipped:
         return
     terminalreporter.section("left out on this machine")
-    for line in lines_on((_skip_reason(report), report.nodeid) for report in skipped):
+    for line in skip_summary_lines((_skip_reason(report), report.nodeid) for report in skipped):
         terminalreporter.write_line(line)
 
 
-def lines_on(left_out: Iterable[tuple[str, str]]) -> list[str]:
+def skip_summary_lines(left_out: Iterable[tuple[str, str]]) -> list[str]:
     """Formats (reason, node ID) pairs: each reason, followed by its tests. A parametrized test is listed once."""
     names: dict[str, dict[str, None]] = {}
     for reason, nodeid in left_out:

@@ -9,7 +9,7 @@ import functools
 import json
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, worded
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, render_advice
 
 RECORDED = Path(__file__).with_name("recording") / "results"
 # The temporary files that modules leave on their host.
@@ -119,7 +119,7 @@ def result_name(module, args):
     return variant(args) or "default"
 
 
-def default(module, args):
+def default_result(module, args):
     """Returns the written or recorded result of a call. Fails if there is none for its variant."""
     name = result_name(module, args)
     for key in (f"{module} {name}", module):
@@ -155,7 +155,7 @@ def refused(code, next_step="Wait.", **fields):
     """Returns the result of a module that refuses with this code, worded for a playbook."""
     refusal = {"code": code, "message": code, "next_step": next_step, **fields}
     result = {"failed": True, "msg": f"Refused ({code}): {code}. " + next_step, "refusal": refusal, "done": []}
-    return worded(result, PLAYBOOK, keeps_remedies=True)
+    return render_advice(result, PLAYBOOK, keeps_remedies=True)
 
 
 def error(code):

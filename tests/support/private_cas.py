@@ -11,7 +11,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
 
-def redated(certificate, issuer_key, seconds, passphrase=None):
+def reissue_expiring_in(certificate, issuer_key, seconds, passphrase=None):
     """Returns a PEM certificate signed again so that it expires `seconds` from now, which may be negative."""
     old = x509.load_pem_x509_certificate(certificate.encode())
     now = datetime.datetime.now(datetime.timezone.utc)

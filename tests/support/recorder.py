@@ -22,7 +22,7 @@ from unittest import mock
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.quorum.etcd.plugins.action import role_step, role_summary
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.converters import size
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, worded
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, render_advice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import PREFIX
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.jobs import KINDS
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases, _plaintext, _step
@@ -99,7 +99,7 @@ class Recorder:
         with self._environment():
             for host, held in self.leases.items():
                 _leases.store(host, held)
-            self.result = worded(action.ActionModule.execute(self, self.variables), PLAYBOOK)
+            self.result = render_advice(action.ActionModule.execute(self, self.variables), PLAYBOOK)
             self.leases = {host: _leases.find(host) for host in _leases.hosts()}
         return self
 
@@ -170,7 +170,7 @@ class Recorder:
         fields = answer(call) if callable(answer) else answer
         if fields.get("failed"):
             return fields
-        result = module_results.default(call.module, call.args)
+        result = module_results.default_result(call.module, call.args)
         if call.module == "etcd_host_info":
             result = module_results.merged(result, module_results.inspection(self._observed(call.host)))
         return module_results.merged(result, {"failed": False, **fields})

@@ -20,7 +20,7 @@ NEVER = 3600
 """A timeout beyond pytest's hang limit: a test that passes did not wait for it."""
 
 
-def measured(capsys: pytest.CaptureFixture[str], text: str) -> None:
+def print_measurement(capsys: pytest.CaptureFixture[str], text: str) -> None:
     """Prints a measurement that cannot fail the test. Uses stderr, because pytest-xdist discards workers' stdout."""
     with capsys.disabled():
         print(f"\n[measured] {text}", file=sys.stderr)
@@ -34,7 +34,7 @@ def under_writes(cluster: Cluster, capsys: pytest.CaptureFixture[str], label: st
         yield writer
         writer.wait_acknowledged(20)
         report = writer.stop()
-    measured(capsys, f"{label}: {report}")
+    print_measurement(capsys, f"{label}: {report}")
     assert (report.failed, report.lost, report.violations) == (0, 0, ()), report
 
 

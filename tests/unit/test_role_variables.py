@@ -13,10 +13,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags imp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings import RESERVED_FLAGS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.instance import urls_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters, entry_points
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.entry_points import selected
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.entry_points import selected_operation
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX, RECIPIENTS, VARIABLES
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
-from ansible_collections.quorum.etcd.plugins.module_utils._core.service.preflight import correction
+from ansible_collections.quorum.etcd.plugins.module_utils._core.service.preflight import correction_step
 from jinja2.nativetypes import NativeEnvironment
 
 from tests.support.fast_yaml import load_yaml
@@ -57,7 +57,7 @@ def test_only_required_deprecated_selecting_and_optional_flag_variables_lack_a_d
     option, variable = OPTIONS[name], VARIABLES[name]
     assert "default" not in option
     is_optional_flag = variable.flag and variable.flag not in RESERVED_FLAGS
-    selects_operation = selected("restore", [name]) != "restore"
+    selects_operation = selected_operation("restore", [name]) != "restore"
     assert option.get("required") or variable.replaced_by or is_optional_flag or selects_operation
 
 
@@ -92,7 +92,7 @@ def test_a_flag_exists_and_hosts_know_the_variable_of_a_reserved_one(name):
         assert name not in DEFAULTS, "A default would override the flag in the users' etcd_cluster_settings."
         return
     assert RESERVED_FLAGS[flag].startswith(f"Use {name} instead")
-    assert correction(environment_of({flag: ""})) == f"Correct {name}."
+    assert correction_step(environment_of({flag: ""})) == f"Correct {name}."
     if flag.endswith("-urls"):
         assert urls_of({flag: "http://a:1"})[name.removeprefix(PREFIX)] == ["http://a:1"]
 

@@ -15,7 +15,7 @@ import typing as t
 from .._core.state.model import Alarm, Member, MemberList, Permission, Status
 from . import errors
 from .endpoint import KeyspaceHash, KeyValue, TxnResult
-from .transport import Fields, failure
+from .transport import Fields, call_error
 
 if t.TYPE_CHECKING:
     from .rpcs import Rpc
@@ -35,7 +35,7 @@ def parse(rpc: Rpc, url: str, response: Fields, parser: t.Callable[[Fields], Val
     try:
         return parser(response)
     except PARSE_ERRORS as error:
-        raise failure(errors.NOT_ETCD, rpc, url, f"the response is not from etcd: {error}") from error
+        raise call_error(errors.NOT_ETCD, rpc, url, f"the response is not from etcd: {error}") from error
 
 
 def status(response: Fields) -> Status:
@@ -152,7 +152,7 @@ def permissions(response: Fields) -> tuple[Permission, ...]:
     )
 
 
-def release(version: str) -> tuple[int, int] | None:
+def major_and_minor(version: str) -> tuple[int, int] | None:
     """Returns (major, minor) for a version such as `3.5.30`, or None if the text is not a version."""
     parts = version.split(".")
     if len(parts) > 1 and parts[0].isdecimal() and parts[1].isdecimal():

@@ -13,7 +13,7 @@ from .gateway import gateway_stream
 from .grpc import grpc_stream
 from .grpc.grpc_call import NotGrpc
 from .rpcs import SNAPSHOT
-from .transport import failure
+from .transport import call_error
 
 if t.TYPE_CHECKING:
     from .endpoint import Blob, Connection
@@ -24,11 +24,11 @@ def open_stream(address: Address, connection: Connection, idle_timeout: float, t
     """Streams a snapshot over a dedicated connection. Waits for the first chunk. Raises EtcdError."""
     if connection.transport != "gateway":
         try:
-            return _prefetch_first(grpc_stream.blobs(SNAPSHOT, address, connection, idle_timeout, token))
+            return _prefetch_first(grpc_stream.snapshot_chunks(SNAPSHOT, address, connection, idle_timeout, token))
         except NotGrpc as error:
             if connection.transport == "grpc":
-                raise failure(errors.NOT_ETCD, SNAPSHOT, address.url, str(error)) from error
-    return _prefetch_first(gateway_stream.blobs(SNAPSHOT, address, connection, idle_timeout, token))
+                raise call_error(errors.NOT_ETCD, SNAPSHOT, address.url, str(error)) from error
+    return _prefetch_first(gateway_stream.snapshot_chunks(SNAPSHOT, address, connection, idle_timeout, token))
 
 
 def _prefetch_first(stream: t.Iterator[Blob]) -> t.Iterator[Blob]:

@@ -40,7 +40,7 @@ class Transport(abc.ABC):
     def close(self) -> None: ...
 
 
-def failure(
+def call_error(
     code: str, rpc: Rpc, url: str, reason: str, sent: bool = True, next_step: Text = "", server_message: str = ""
 ) -> errors.EtcdError:
     """Returns the error for a call that failed without a response from etcd."""

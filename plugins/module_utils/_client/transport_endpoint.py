@@ -53,7 +53,7 @@ class TransportEndpoint(Endpoint):
 
     def status(self, timeout: float | None = None) -> Status:
         response = self._call(rpcs.STATUS, {}, self._deadline(timeout), responses.status)
-        self._version = responses.release(response.version)
+        self._version = responses.major_and_minor(response.version)
         if self._connection.username and not response.is_learner:
             self._tokens.register_voter()
         return response

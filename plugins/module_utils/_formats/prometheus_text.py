@@ -29,7 +29,7 @@ class Sample:
         return dict(self.labels).get(name, "")
 
 
-def samples(content: bytes, names: t.Collection[str]) -> list[Sample]:
+def parse_samples(content: bytes, names: t.Collection[str]) -> list[Sample]:
     """Returns the samples of the named metrics in a /metrics page. Other lines are skipped."""
     prefixes = tuple(names)
     lines = content.decode("utf-8", "replace").splitlines()

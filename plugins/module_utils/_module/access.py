@@ -15,7 +15,7 @@ if t.TYPE_CHECKING:
     from .._core.access.plan import AccessPlan
     from .results import Result
 
-COMMON: dict[str, dict[str, t.Any]] = {
+ACCESS_OPTIONS: dict[str, dict[str, t.Any]] = {
     "state": {"type": "str", "choices": ["absent", "present"], "default": "present"},
     "append": {"type": "bool", "default": False},
     "wait_timeout": WAIT["wait_timeout"],

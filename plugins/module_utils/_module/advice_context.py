@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .._core.refusals.advice import CONTEXT_VARIABLE, CONTEXTS, INTERIM_VARIABLE, MODULE, PROBE_VARIABLE, worded
+from .._core.refusals.advice import CONTEXT_VARIABLE, CONTEXTS, INTERIM_VARIABLE, MODULE, PROBE_VARIABLE, render_advice
 
 
 def advice_context() -> str:
@@ -29,7 +29,7 @@ def is_interim() -> bool:
     return INTERIM_VARIABLE in os.environ
 
 
-def in_context(data: t.Any) -> t.Any:
+def render_for_task(data: t.Any) -> t.Any:
     """Returns `data` with each Advice replaced by its wording for the module's caller: a user's task or the role."""
     context = advice_context()
-    return worded(data, context, keeps_remedies=context != MODULE)
+    return render_advice(data, context, keeps_remedies=context != MODULE)

@@ -18,7 +18,7 @@ from .._core.state.votes import LOST_VOTES_VARIABLE
 from .etcd_module import KEEP_EMPTY
 
 
-def set_in_environment(variable: str) -> str:
+def value_from_environment(variable: str) -> str:
     """Returns the value of an environment variable. Raises AnsibleFallbackNotFound if it is unset or empty."""
     value = os.environ.get(variable)
     # AWX sets every variable of a credential type, so an empty variable counts as unset.
@@ -93,9 +93,9 @@ CONNECTION: dict[str, dict[str, t.Any]] = {
         **KEEP_EMPTY,
     },
     "transport": {"type": "str", "choices": ["auto", "gateway", "grpc"], "default": "auto"},
-    "ca_cert": {"type": "path", "fallback": (set_in_environment, ["ETCDCTL_CACERT"])},
-    "client_cert": {"type": "path", "fallback": (set_in_environment, ["ETCDCTL_CERT"])},
-    "client_key": {"type": "path", "fallback": (set_in_environment, ["ETCDCTL_KEY"])},
+    "ca_cert": {"type": "path", "fallback": (value_from_environment, ["ETCDCTL_CACERT"])},
+    "client_cert": {"type": "path", "fallback": (value_from_environment, ["ETCDCTL_CERT"])},
+    "client_key": {"type": "path", "fallback": (value_from_environment, ["ETCDCTL_KEY"])},
     "validate_certs": {"type": "bool", "default": True},
     "username": {"type": "str", "fallback": (user_from_environment, ["ETCDCTL_USER"]), **KEEP_EMPTY},
     "password": {
@@ -141,7 +141,7 @@ _MINIMUM_VALUES: dict[str, float] = {
 }
 
 
-def out_of_range(params: t.Mapping[str, t.Any]) -> str:
+def range_problem(params: t.Mapping[str, t.Any]) -> str:
     """Returns the error message for the first numeric option that is out of range; empty if all are valid."""
     for name, minimum in _MINIMUM_VALUES.items():
         value = params.get(name)
@@ -175,6 +175,6 @@ def environment_warnings(params: t.Mapping[str, t.Any]) -> list[str]:
     """Returns warnings about ETCDCTL_* variables that are set but ignored; none without connection options."""
     if not CONNECTION.keys() <= params.keys() or not _uses_etcdctl_variables():
         return []
-    from .etcdctl_variables import ignored  # pylint: disable=import-outside-toplevel
+    from .etcdctl_variables import ignored_variable_warnings  # pylint: disable=import-outside-toplevel
 
-    return list(ignored(os.environ, params).values())
+    return list(ignored_variable_warnings(os.environ, params).values())

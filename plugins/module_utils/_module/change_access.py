@@ -23,7 +23,7 @@ _WAITS_PER_TASK = 4
 
 
 @contextlib.contextmanager
-def opened(module: AnsibleModule, record: str) -> t.Iterator[Change]:
+def locked_change(module: AnsibleModule, record: str) -> t.Iterator[Change]:
     """Yields the change to a member's files that the file `record` tracks, while holding its lock.
 
     A file error fails the module.
@@ -43,7 +43,7 @@ def require_lease(module: AnsibleModule, unit: str) -> None:
     The run that started this task may have been killed while it waited, and another may have taken over.
     """
     try:
-        refusal = lease_file.change(
+        refusal = lease_file.update_lease(
             lease_file.DIRECTORY, unit, lambda lease, _now: check_still_held(lease, module.params["run_id"]), check=True
         )
     except lease_file.LeaseProblem as problem:

@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from .commands import runner_of
-from .etcd_module import validated
+from .etcd_module import validate_options
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -22,7 +22,7 @@ def check_certificates(module: AnsibleModule, staged: t.Mapping[str, str]) -> No
     from .._operations.tls.certificate_files import read_unchanged  # pylint: disable=import-outside-toplevel
     from .etcd_certificate_check import CERTIFICATE, check_files  # pylint: disable=import-outside-toplevel
 
-    certificates = [validated(module, CERTIFICATE, options) for options in module.params["certificates"]]
+    certificates = [validate_options(module, CERTIFICATE, options) for options in module.params["certificates"]]
     for options in certificates:
         for name in ("certificate", "key", "ca_cert"):
             path = options[name]
@@ -34,7 +34,7 @@ def run_preflight(module: AnsibleModule, staged: t.Mapping[str, str]) -> list[st
     """Runs the checks of member_preflight with the staged files, and returns their warnings. Raises EtcdError."""
     from .member_preflight import OPTIONS, preflight  # pylint: disable=import-outside-toplevel
 
-    options = validated(module, OPTIONS, {**module.params["preflight"], "staged": staged})
+    options = validate_options(module, OPTIONS, {**module.params["preflight"], "staged": staged})
     return list(preflight(options, runner_of(module))["warnings"])
 
 
@@ -42,4 +42,4 @@ def verify_handshakes(module: AnsibleModule) -> None:
     """Verifies the certificates in the option `handshakes` over TLS. Raises EtcdError, InvalidEndpoint."""
     from .etcd_served_certificate import OPTIONS, verify_served_certificates  # pylint: disable=import-outside-toplevel
 
-    verify_served_certificates(validated(module, OPTIONS, module.params["handshakes"]))
+    verify_served_certificates(validate_options(module, OPTIONS, module.params["handshakes"]))

@@ -11,7 +11,7 @@ import typing as t
 
 from .._client.errors import PREFLIGHT_FAILED, EtcdError
 from .._core.config.client_config import CA_FILE, CERTIFICATE_FILE, ENVIRONMENT_FILE, GENERIC, KUBE_APISERVER, PATRONI
-from .._core.config.client_processes import Delivered, address_of, client_processes
+from .._core.config.client_processes import DeliveredConfig, address_of, client_processes
 from .._operations.clients.certificate import handshake_problem, renewal_of, would_lose_trust
 from .._operations.clients.delivery import Client, Delivery
 from .._operations.clients.history import History
@@ -61,7 +61,7 @@ OPTIONS: dict[str, t.Any] = {
 }
 
 
-def deliver(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+def deliver_client_files(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
     """Installs a client's files and reloads it, or with `request_reload` only schedules a reload. Raises EtcdError."""
     client = _client_of(params)
     try:
@@ -160,7 +160,9 @@ def _describe_processes(params: t.Mapping[str, t.Any]) -> Result:
     for _written_at, endpoints in history.endpoints:
         urls += endpoints.split(",")
     addresses = set(map(address_of, urls))
-    client = Delivered(options["type"], dest, params["reload_command"], addresses, history.endpoints, history.bundles)
+    client = DeliveredConfig(
+        options["type"], dest, params["reload_command"], addresses, history.endpoints, history.bundles
+    )
     return {
         "endpoints": history.installed.split(",") if history.installed else [],
         "processes": client_processes(running_processes(addresses, options["seconds"]), client),

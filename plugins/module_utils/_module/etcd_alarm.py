@@ -17,7 +17,7 @@ from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.keyspace import compare_keyspaces
 from .arguments import connection_of
 from .etcd_alarm_info import alarm_data, observe_with_quotas
-from .maintenance import check_mode_diff, maintenance_data, under_lease, within_space
+from .maintenance import check_mode_diff, maintenance_data, under_lease, with_space_check
 from .results import Result
 
 
@@ -29,7 +29,7 @@ def manage_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
             unchanged = Outcome(cluster, cluster, Plan(), (), (), (), ())
             return _module_result(unchanged, check_mode)
         options = DisarmOptions(params["compact"], frozenset(params["accept"]))
-        planner = within_space(params, lambda cluster, done: _plan_with_hashes(pool, cluster, options, done))
+        planner = with_space_check(params, lambda cluster, done: _plan_with_hashes(pool, cluster, options, done))
         with under_lease(params, check_mode, planner) as leased_planner:
             outcome = maintain(pool, leased_planner, params["wait_timeout"], check_mode, observe_with_quotas)
     return _module_result(outcome, check_mode)

@@ -14,7 +14,7 @@ from .._operations.backup.verification import read_snapshot
 from .._operations.cluster.exceptions import Refused
 from .._operations.restore.rehearsal import rehearse
 from . import etcd_data_dir_snapshot, etcd_snapshot
-from .results import Result, failure
+from .results import Result, failure_result
 
 
 def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
@@ -63,5 +63,5 @@ def _try_rehearsal(path: str, program: str) -> Result:
         rehearse(read_snapshot(path), program)
     except Refused as refused:
         # Not raised, so that the action plugin can keep the backup before it fails the task.
-        return {"rehearsed": False, **failure(refused)}
+        return {"rehearsed": False, **failure_result(refused)}
     return {"rehearsed": True}

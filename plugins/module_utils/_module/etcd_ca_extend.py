@@ -14,7 +14,7 @@ from .._core.tls.renewal import SECONDS_PER_DAY
 from .._formats.pki.x509 import InvalidCertificate, read_certificate
 from .._operations.host.atomic import replace_file
 from .._operations.host.file_facts import read_bytes
-from .._operations.tls.ca_extension import CannotExtend, extend
+from .._operations.tls.ca_extension import CannotExtend, extend_ca_certificate
 from .etcd_module import VERBATIM
 
 if t.TYPE_CHECKING:
@@ -59,7 +59,9 @@ def _extend_if_due(module: AnsibleModule, path: str, now: float) -> Result:
         key_path = os.path.splitext(path)[0] + ".key"
         key_text = params["key_content"] or read_bytes(key_path).decode("utf-8", "ignore")
         key = CaKey(key_path, protection_of(key_text))
-        new_certificate = extend(path, old_certificate, key, key_text, params["passphrase"] or "", not_after)
+        new_certificate = extend_ca_certificate(
+            path, old_certificate, key, key_text, params["passphrase"] or "", not_after
+        )
         if not module.check_mode:
             replace_file(os.path.realpath(path), new_certificate, 0o644, keep_access=True)
     return {"changed": is_due, "not_after": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(not_after))}

@@ -14,7 +14,7 @@ from .._core.tls.ca_state import CA_PATHS, CAS, CaState, given_cas, private_cas
 from .._formats.pki.pem import PemError
 from .._formats.pki.tls_files import BUNDLE, normalize
 from .._operations.host.file_facts import read_bytes
-from .._operations.tls.ca_directory import access_to, observe_ca_directory
+from .._operations.tls.ca_directory import access_for_new_files, observe_ca_directory
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -103,7 +103,7 @@ def _describe_private_cas(params: t.Mapping[str, t.Any]) -> Result:
         "certificates": certificates,
         "keys": {name: key.protection for name, key in directory.keys.items()},
         "exposed": list(directory.exposed),
-        "access": access_to(ca_dir),
+        "access": access_for_new_files(ca_dir),
         "problems": list(problems_of(directory, ca)),
         "creation_problems": creation_problems(directory),
         "usable": usable_cas(directory, ca),

@@ -15,14 +15,14 @@ from .._client.errors import EtcdError
 from .._core.refusals.refusal import Refusal
 from .._core.state.hosts import DATA
 from .._core.tls.ca_state import CA_OF, CA_PATHS, LEAF_FILES, given_cas, private_cas
-from .._core.tls.certificate_plan import CertificatePlan, HostCertificates, Intent
+from .._core.tls.certificate_plan import CertificatePlan, HostCertificates, RenewalIntent
 from .._core.tls.certificates import ROTATE_FIRST, plan_certificates
 from .._core.tls.expiry import expiring_on
 from .._core.tls.trust import BUNDLE_OF, Chain
 from .._formats.pki.pem import certificate_texts
 from .._formats.pki.x509 import InvalidCertificate, read_certificates
 from .._operations.cluster.exceptions import Refused
-from .._operations.host.file_facts import signed
+from .._operations.host.file_facts import to_signed
 from .results import Result
 
 
@@ -36,7 +36,7 @@ def plan_for_hosts(params: t.Mapping[str, t.Any], now: float | None = None) -> R
     else:
         ca_state = given_cas(certificates)
     hosts = [_parse_host(host_info) for host_info in params["hosts"]]
-    intent = Intent(params["private"], params["renew"], params["keep_old_ca"], params["pause"])
+    intent = RenewalIntent(params["private"], params["renew"], params["keep_old_ca"], params["pause"])
     chain_reader = functools.partial(_read_intact_chain, intent.is_private)
     plan = plan_certificates(ca_state, hosts, intent, chain_reader, now or time.time())
     if isinstance(plan, Refusal):
@@ -138,7 +138,7 @@ def _read_intact_chain(is_private: bool, host_name: str, file: str, text: str) -
 def read_chain(host_name: str, file: str, text: str) -> Chain:
     """Parses the certificates in the text of a host's file. Raises EtcdError."""
     try:
-        return tuple(signed(certificate) for certificate in read_certificates(text.encode("utf-8")))
+        return tuple(to_signed(certificate) for certificate in read_certificates(text.encode("utf-8")))
     except InvalidCertificate as problem:
         message = f"{file} of {host_name}: {problem}"
         raise EtcdError(errors.TLS_ERROR, message, next_step="Provide a file of PEM certificates.") from problem

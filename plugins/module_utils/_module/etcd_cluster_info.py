@@ -11,7 +11,7 @@ import typing as t
 from .._client.errors import EtcdError
 from .._core.health import consistency
 from .._core.health.causes import causes_first
-from .._core.health.concerns import concerns, name_of, unverified_links
+from .._core.health.concerns import find_concerns, name_of, unverified_links
 from .._core.health.performance import performance_findings
 from .._core.member.join import EXISTING, initial_cluster, initial_cluster_names
 from .._core.output.report import cluster_data, member_status_data, sorted_members
@@ -20,7 +20,7 @@ from .._core.state.finding import Finding
 from .._core.state.model import Cluster, hex_id
 from .._core.state.quorum import is_healthy_cluster
 from .._core.state.version_skew import versions_data
-from .._operations.cluster.disks import explained_login, with_slow_disks
+from .._operations.cluster.disks import explain_login_refusal, with_slow_disks
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.keyspace import KeyspaceComparison, compare_keyspaces
@@ -81,7 +81,7 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
         hash_findings = _hash_concerns(cluster, comparison)
         problems += [finding for finding in hash_findings if (finding.code, finding.member) not in reported]
         optional_fields["hash"] = _hash_data(comparison, revision_findings)
-    problems += concerns(cluster, expiring)
+    problems += find_concerns(cluster, expiring)
 
     result = {"changed": False, **_cluster_state(cluster, problems), **optional_fields}
     if desired_members is not None:
@@ -94,13 +94,13 @@ def _observe_in_detail(pool: EndpointPool) -> Cluster:
     try:
         cluster = observe(pool, all_links=True)
     except Refused as refused:
-        raise explained_login(pool, refused) from None
+        raise explain_login_refusal(pool, refused) from None
     return with_slow_disks(pool, with_metrics(pool, with_broken_links_probed(pool, cluster)))
 
 
 def _key_count(pool: EndpointPool, cluster: Cluster) -> int | None:
     """Returns the number of keys in the cluster, or None if no voting member reports it."""
-    endpoint = pool.voter_of(cluster)
+    endpoint = pool.voter_endpoint(cluster)
     if not endpoint:
         return None
     try:
@@ -138,10 +138,10 @@ def _cluster_state(cluster: Cluster, problems: t.Sequence[Finding]) -> Result:
 
 def _hash_concerns(cluster: Cluster, comparison: KeyspaceComparison) -> list[Finding]:
     """Returns findings for keyspace hashes that have failed, could not be compared, or differ between members."""
-    if comparison.broken:
+    if comparison.possible_crashes:
         return [
             consistency.hash_failed(name_of(cluster, member_id), error)
-            for member_id, error in comparison.broken.items()
+            for member_id, error in comparison.possible_crashes.items()
         ]
     if not comparison.is_complete:
         errors = (error.message for error in comparison.failures.values())
@@ -173,10 +173,10 @@ def _parse_desired_members(desired: t.Sequence[t.Mapping[str, t.Any]]) -> tuple[
 
 def _plan_membership(cluster: Cluster, desired: tuple[tuple[str, tuple[str, ...]], ...]) -> Result:
     """Returns the allowed moves toward the desired (name, peer URLs) members, and the first refusal, if any."""
-    from .._core.deploy.convergence import DesiredMember, moves  # pylint: disable=import-outside-toplevel
+    from .._core.deploy.convergence import DesiredMember, plan_moves  # pylint: disable=import-outside-toplevel
     from .._core.output.report import move_data, refusal_data  # pylint: disable=import-outside-toplevel
 
-    planned_moves = moves(cluster, tuple(DesiredMember(name, urls) for name, urls in desired))
+    planned_moves = plan_moves(cluster, tuple(DesiredMember(name, urls) for name, urls in desired))
     first_refusal = next((move.refusal for move in planned_moves if move.refusal is not None), None)
     return {
         "plan": [move_data(move) for move in planned_moves if move.refusal is None],

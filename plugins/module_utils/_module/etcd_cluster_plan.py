@@ -12,24 +12,24 @@ from .._core.deploy.deployment import BOOTSTRAP, WIPE, Deployment, deploy, deplo
 from .._core.deploy.move import DOWNGRADE, RESTART, RESTORE
 from .._core.member.plan_warnings import unlisted_warning
 from .._core.output.deployment_text import DueCertificate, plan_text
-from .._core.output.masking import is_masked, masked_result
+from .._core.output.masking import is_masked, masked_result_refusal
 from .._core.output.report import cluster_data, finding_data, member_data, move_data
 from .._core.refusals.duplicates import check_endpoints_distinct, check_hosts_distinct
 from .._core.refusals.refusal import MEMBER_NOT_FOUND, Refusal
 from .._core.rollout.downgrade_plan import downgrade
-from .._core.rollout.limit import limited
+from .._core.rollout.limit import limit_plan
 from .._core.rollout.upgrade import UPGRADE, upgrade
 from .._core.state.hosts import DataDir, Host, InitialClusterConfig, Overrides, PriorConfig, RaftFiles, SettingChange
 from .._core.state.model import Cluster
 from .._core.state.projection import without_nospace
 from .._core.state.quorum import is_healthy, is_healthy_cluster
-from .._operations.admin.deployment import Decision, Planner, decide
+from .._operations.admin.deployment import Decision, Planner, decide_deployment
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, connection_of
 from .etcd_module import VERBATIM, EtcdModule
 from .identity_options import peer_urls_of
-from .results import Result, failure, run_module
+from .results import Result, failure_result, run_module
 
 _STATES = ["absent", "empty", "data", "incomplete", "staged", "unreadable"]
 
@@ -158,7 +158,7 @@ def _limit_planner(limit: t.Sequence[str], hosts: t.Sequence[Host], planner: Pla
             raise Refused(
                 Refusal(MEMBER_NOT_FOUND, f"no host is named {name}", f"Set limit to some of: {', '.join(names)}.")
             )
-    return lambda cluster: limited(planner(cluster), limit)
+    return lambda cluster: limit_plan(planner(cluster), limit)
 
 
 def _run_planner(params: t.Mapping[str, t.Any], planner: Planner) -> Decision:
@@ -173,7 +173,7 @@ def _run_planner(params: t.Mapping[str, t.Any], planner: Planner) -> Decision:
     for host in params["hosts"]:
         endpoints += host["client_urls"]
     with EndpointPool(replace(connection, endpoints=tuple(endpoints))) as pool:
-        return decide(pool, planner, params["wait_timeout"])
+        return decide_deployment(pool, planner, params["wait_timeout"])
 
 
 # The return values that a playbook needs to apply the plan. The others are for display.
@@ -187,7 +187,7 @@ def _refuse_masked(result: Result, password: str) -> None:
     for member in result["members"]:
         needed_values += [member[name] for name in _APPLIED_MEMBER_FIELDS]
     if is_masked(needed_values, password):
-        raise Refused(masked_result("cannot plan the cluster", "the plan"))
+        raise Refused(masked_result_refusal("cannot plan the cluster", "the plan"))
 
 
 def planner_of(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...]) -> Planner:
@@ -292,7 +292,7 @@ def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCe
         "changed": bool(deployment.moves or due),
         **_cluster_fields(cluster),
         "healthy": cluster is not None and is_healthy_cluster(cluster),
-        "rejection": failure(decision.rejection)["error"] if decision.rejection else None,
+        "rejection": failure_result(decision.rejection)["error"] if decision.rejection else None,
         "connected": _connected_names(cluster),
         "plan": [move_data(move) for move in deployment.moves],
         "sequence": [move_data(move) for move in deployment.sequence],

@@ -13,7 +13,7 @@ from .._core.state.model import Cluster, hex_id
 from .._operations.admin.maintenance import maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .arguments import connection_of
-from .maintenance import check_mode_diff, maintenance_data, under_lease, within_space
+from .maintenance import check_mode_diff, maintenance_data, under_lease, with_space_check
 from .results import Result
 
 
@@ -22,7 +22,9 @@ def defragment(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     names = params["members"] or ()
     accept = frozenset(params["accept"])
     threshold = Threshold(params["threshold"], params["min_size"])
-    planner = within_space(params, lambda cluster, done: plan_defragmentation(cluster, names, threshold, accept, done))
+    planner = with_space_check(
+        params, lambda cluster, done: plan_defragmentation(cluster, names, threshold, accept, done)
+    )
     with EndpointPool(connection_of(params)) as pool, under_lease(params, check_mode, planner) as leased_planner:
         outcome = maintain(pool, leased_planner, params["wait_timeout"], check_mode)
     return {

@@ -72,17 +72,17 @@ ALL_OPTIONS = {**OPTIONS, "account": _ACCOUNT}
 def main() -> None:
     module = UnloggedModule(argument_spec=ALL_OPTIONS, supports_check_mode=True)
     try:
-        module.exit_json(**provided(module.params, runner_of(module), module.check_mode))
+        module.exit_json(**ensure_account_and_files(module.params, runner_of(module), module.check_mode))
     except HostFileProblem as problem:
         module.fail_json(msg=f"{problem}.")
 
 
-def provided(params: t.Mapping[str, t.Any], run: Runner, check: bool) -> Result:
+def ensure_account_and_files(params: t.Mapping[str, t.Any], run: Runner, check: bool) -> Result:
     """Creates or updates the account, directories and files. Returns the module's result. Raises HostFileProblem."""
     # Invalid paths fail before the account is created.
-    settled(params, check=True)
+    ensure_paths(params, check=True)
     account_changes = ensure_account(run, **params["account"], check=check) if params["account"] else []
-    result = settled(params, check)
+    result = ensure_paths(params, check)
     return {
         **result,
         "changed": result["changed"] or bool(account_changes),
@@ -90,7 +90,7 @@ def provided(params: t.Mapping[str, t.Any], run: Runner, check: bool) -> Result:
     }
 
 
-def wanted_files(params: t.Mapping[str, t.Any]) -> tuple[list[Directory], list[File], list[Rename]]:
+def parse_file_options(params: t.Mapping[str, t.Any]) -> tuple[list[Directory], list[File], list[Rename]]:
     """Returns the directories, files and renames that the options request. Raises HostFileProblem if one is invalid."""
     secrets = params["secrets"]
     directories = [
@@ -103,9 +103,9 @@ def wanted_files(params: t.Mapping[str, t.Any]) -> tuple[list[Directory], list[F
     return directories, files, [Rename(**options) for options in params["renames"]]
 
 
-def settled(params: t.Mapping[str, t.Any], check: bool) -> Result:
+def ensure_paths(params: t.Mapping[str, t.Any], check: bool) -> Result:
     """Applies the options `directories`, `files` and `renames`, and returns the changes. `check` only reports them."""
-    directories, files, renames = wanted_files(params)
+    directories, files, renames = parse_file_options(params)
     differences = ensure_files(directories, files, check, renames)
     paths = list(dict.fromkeys(difference.path for difference in differences))
     return {"changed": bool(paths), "changed_paths": paths, "diff": [diff_of(difference) for difference in differences]}

@@ -21,19 +21,26 @@ from .._core.state.model import hex_id
 from .._core.tls.trust import TRUST_MARK, bundle_digest
 from .._formats.pki.pem import certificates_only
 from .._operations.cluster.exceptions import Refused
-from .._operations.data.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside, wal_directory
+from .._operations.data.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside_directories, wal_directory
 from .._operations.data.database_file import read_database
 from .._operations.data.raft_votes import read_votes
 from .._operations.discovery.host_files import read_text
 from .._operations.discovery.schedule import backup_settings
 from .._operations.host.disks import find_disks
 from .._operations.host.etcd_process import running_launch
-from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
+from .._operations.host.file_facts import (
+    CertificateSpec,
+    checksum,
+    expiring_in_file,
+    is_usable_key_pair,
+    read_text_if_exists,
+    why_certificate_is_due,
+)
 from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
 from .._operations.host.programs import Runner, binary_version
 from .._operations.host.service import Service, can_sandbox, find_service
-from .._operations.host.service_environment import marker_variables, outdated, read_environment_file
+from .._operations.host.service_environment import marker_variables, read_environment_file, settings_needing_restart
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
 from .commands import runner_of
@@ -152,7 +159,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "client_urls": params["client_urls"],
             "data_dir": _describe_data_dir(params["data_dir"], wal_dir, is_running=is_running),
             "running": is_running,
-            "outdated": outdated(managed_pid, desired_environment) if managed_pid else [],
+            "outdated": settings_needing_restart(managed_pid, desired_environment) if managed_pid else [],
             "changes": _setting_changes(params, launch, release),
             "first_start": _first_start_data(first_start),
             "past": _prior_config(params, launch),
@@ -166,7 +173,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "system": _system_data(params, run),
         "version": release or None,
         "time": time.time(),
-        "set_aside": set_aside(params["data_dir"], wal_dir),
+        "set_aside": set_aside_directories(params["data_dir"], wal_dir),
         **_files_data(params),
         **_jobs_data(params, run),
         "expiring": _expiring_certificates(params),
@@ -216,7 +223,7 @@ def _files_data(params: t.Mapping[str, t.Any]) -> Result:
             **{path: access_of(path, follow=False) for path in params["files"]},
             **{path: access_of(path, follow=True) for path in params["directories"]},
         },
-        "contents": {path: text_of(path) for path in params["read"]},
+        "contents": {path: read_text_if_exists(path) for path in params["read"]},
         "certificates": [_certificate_data(options) for options in params["certificates"]],
     }
 
@@ -233,7 +240,7 @@ def _jobs_data(params: t.Mapping[str, t.Any], run: Runner) -> Result:
 def _settings_file_in_use(path: str, service: Service) -> str:
     """Returns the unit's environment file that has the same file name as `path`, or else `path`."""
     # The unit may read the file from another directory than that of the inventory.
-    for line in service.shown("EnvironmentFiles").splitlines():
+    for line in service.property_value("EnvironmentFiles").splitlines():
         # systemd appends " (ignore_errors=...)" to each path.
         environment_file = line.rpartition(" (")[0]
         if os.path.basename(environment_file) == os.path.basename(path):
@@ -376,12 +383,12 @@ def _certificate_data(options: t.Mapping[str, t.Any]) -> Result:
         given_key=options["given_key"] or "",
     )
     now = time.time()
-    renewal_reason = certificate_due(options["path"], spec, now)
+    renewal_reason = why_certificate_is_due(options["path"], spec, now)
     return {
         "path": options["path"],
         "due": renewal_reason or None,
         "given": options["given"],
-        "usable": is_usable(options["path"], spec.key, now),
+        "usable": is_usable_key_pair(options["path"], spec.key, now),
     }
 
 
@@ -389,7 +396,7 @@ def _expiring_certificates(params: t.Mapping[str, t.Any]) -> list[Result]:
     """Returns an entry for each certificate in `expiry_files` that expires within `expires_within_days`."""
     entries = []
     for path in params["expiry_files"]:
-        certificates = expiring(params["name"], path, params["expires_within_days"], time.time())
+        certificates = expiring_in_file(params["name"], path, params["expires_within_days"], time.time())
         entries += [
             {"path": path, "ca": certificate.is_ca, "common_name": certificate.common_name, "days": certificate.days}
             for certificate in certificates

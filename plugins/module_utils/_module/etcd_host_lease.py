@@ -13,8 +13,8 @@ from .._core.deploy.run_lease import Holder, Instant, Lease, holder_from_dict, h
 from .._core.refusals.refusal import Refusal
 from .._operations.host.atomic import flush, flush_tree
 from .._operations.host.stored_format import warning_text
-from .._operations.lease.lease_file import DIRECTORY, Decision, LeaseProblem, change
-from .advice_context import in_context
+from .._operations.lease.lease_file import DIRECTORY, Decision, LeaseProblem, update_lease
+from .advice_context import render_for_task
 from .etcd_module import EtcdModule
 
 if t.TYPE_CHECKING:
@@ -70,7 +70,7 @@ def ensure_lease(module: AnsibleModule) -> None:
         _validate_options(params)
         if params["flush"] and not module.check_mode:
             flush_result = _flush_paths(module)
-        decision = change(params["directory"], params["name"], decide, module.check_mode)
+        decision = update_lease(params["directory"], params["name"], decide, module.check_mode)
     except LeaseProblem as problem:
         module.fail_json(msg=f"{problem}.")
     if isinstance(decision, Refusal) and params["state"] == "absent":
@@ -79,7 +79,7 @@ def ensure_lease(module: AnsibleModule) -> None:
         module.exit_json(changed=False, holder=None, **flush_result)
     elif isinstance(decision, Refusal):
         module.fail_json(
-            msg=f"Refused ({decision.code}): {decision.message}. {in_context(decision.next_step)}",
+            msg=f"Refused ({decision.code}): {decision.message}. {render_for_task(decision.next_step)}",
             refusal=_refusal_data(decision),
             holder=holder_to_dict(previous_holders[0]) if previous_holders else None,
         )
@@ -120,7 +120,7 @@ def _refusal_data(refusal: Refusal) -> dict[str, t.Any]:
         "code": refusal.code,
         "message": refusal.message,
         "arithmetic": {"before": None, "after": None},
-        "next_step": in_context(refusal.next_step),
+        "next_step": render_for_task(refusal.next_step),
     }
 
 

@@ -13,9 +13,9 @@ from .._client.errors import EtcdError
 from .._client.net.addresses import InvalidEndpoint
 from .._core.refusals.advice import MODULE, wording
 from .._operations.cluster.exceptions import Refused
-from .arguments import CONNECTION, CONNECTION_TOGETHER, out_of_range
+from .arguments import CONNECTION, CONNECTION_TOGETHER, range_problem
 from .etcd_cluster_info import describe_cluster
-from .results import Result, failure
+from .results import Result, failure_result
 
 # Concerns that make the member list unreliable or its names unstable. Member health is reported in host variables.
 _WARNING_CODES = (
@@ -36,7 +36,7 @@ def connection_options(options: t.Mapping[str, t.Any]) -> Result:
     """Validates the connection options as a module does, with environment fallbacks. Raises InventoryError."""
     parameters = {name: value for name, value in options.items() if value is not None}
     validation = ArgumentSpecValidator(CONNECTION, required_together=CONNECTION_TOGETHER).validate(parameters)
-    problem = "; ".join(validation.error_messages) or out_of_range(validation.validated_parameters)
+    problem = "; ".join(validation.error_messages) or range_problem(validation.validated_parameters)
     if problem:
         raise InventoryError(problem)
     return validation.validated_parameters
@@ -47,7 +47,7 @@ def describe_members(connection: Result) -> Result:
     try:
         return describe_cluster({**connection, "hash": False, "expires_within_days": 0, "desired_members": None})
     except (EtcdError, InvalidEndpoint, Refused) as cause:
-        raise InventoryError(wording(failure(cause)["msg"], MODULE)) from None
+        raise InventoryError(wording(failure_result(cause)["msg"], MODULE)) from None
 
 
 def inventory_warnings(cluster: Result) -> list[str]:

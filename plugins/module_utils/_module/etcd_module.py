@@ -79,7 +79,7 @@ class UnloggedModule(EtcdModule):
         super().fail_json(msg, **result, invocation={})
 
 
-def validated(module: AnsibleModule, spec: dict[str, t.Any], options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def validate_options(module: AnsibleModule, spec: dict[str, t.Any], options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Returns options with the defaults of another module's specification. Fails `module` if they are invalid."""
     result = ArgumentSpecValidator(spec).validate({name: value for name, value in options.items() if value is not None})
     if result.error_messages:

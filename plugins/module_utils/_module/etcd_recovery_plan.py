@@ -12,7 +12,7 @@ from .._core.backup.recovery import NOTHING, Consent, SurvivingData
 from .._core.state.data_directory import DataDirectory, Replay
 from .._core.state.model import Member
 from .._operations.cluster.endpoint_pool import EndpointPool
-from .._operations.restore.recovery import decide
+from .._operations.restore.recovery import observe_and_plan_recovery
 from .arguments import connection_of
 from .results import Result
 
@@ -32,13 +32,13 @@ HOSTS: dict[str, dict[str, t.Any]] = {
 
 def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
     """Plans how to restore quorum. Raises Refused, EtcdError, InvalidEndpoint."""
-    hosts = [_remains(host_data) for host_data in params["hosts"]]
+    hosts = [_parse_host(host_data) for host_data in params["hosts"]]
     connection = connection_of(params)
     # Includes the members on unreachable hosts, which may still be running.
     recorded_urls = _recorded_client_urls([host.directory for host in hosts])
     consent = Consent(params["survivor"] or "", frozenset(params["accept"]), params["database_only"])
     with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *recorded_urls))) as pool:
-        recovery, text = decide(pool, hosts, params["unreachable"], consent)
+        recovery, text = observe_and_plan_recovery(pool, hosts, params["unreachable"], consent)
     survivor = recovery.survivor
     return {
         "changed": recovery.action != NOTHING,
@@ -65,7 +65,7 @@ def _recorded_client_urls(directories: t.Sequence[DataDirectory]) -> list[str]:
     return urls
 
 
-def _remains(host: t.Mapping[str, t.Any]) -> SurvivingData:
+def _parse_host(host: t.Mapping[str, t.Any]) -> SurvivingData:
     """Parses a host from the results of etcd_host_info and etcd_data_dir_info."""
     directory = host["directory"]
     return SurvivingData(

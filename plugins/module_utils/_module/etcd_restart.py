@@ -20,7 +20,7 @@ from .._operations.service.dependents import start_dependents
 from .._operations.service.staged_files import STAGED, Change
 from .._operations.service.supervisor import supervisor_of
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
-from .change_access import opened, require_lease
+from .change_access import locked_change, require_lease
 from .commands import runner_of
 from .etcd_module import EtcdModule
 from .outcome import outcome_data
@@ -80,7 +80,7 @@ def restart_member(module: AnsibleModule) -> Result:
             if params["run_id"]:
                 require_lease(module, unit)
             if params["change_record"]:
-                change = stack.enter_context(opened(module, params["change_record"]))
+                change = stack.enter_context(locked_change(module, params["change_record"]))
             activation().activate(member.peer_urls)
             supervisor_of(run, unit, params["manifest"], data_dir).restart(timeouts.wait_timeout)
             activation().verify_start()

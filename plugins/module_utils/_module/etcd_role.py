@@ -12,7 +12,7 @@ from .._core.access.plan import ROOT
 from .._core.access.roles import RoleGoal, role_text
 from .._operations.admin.roles import ensure_role
 from .._operations.cluster.endpoint_pool import EndpointPool
-from .access import COMMON, plan_data
+from .access import ACCESS_OPTIONS, plan_data
 from .arguments import connection_of
 from .etcd_module import EXACT
 from .results import Result
@@ -30,7 +30,7 @@ ARGUMENTS: dict[str, dict[str, t.Any]] = {
             "access": {"type": "str", "choices": ["read", "write", READWRITE], "required": True},
         },
     },
-    **COMMON,
+    **ACCESS_OPTIONS,
 }
 
 
@@ -46,7 +46,7 @@ def option_problem(params: t.Mapping[str, t.Any]) -> str:
     return ""
 
 
-def ensure(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+def manage_role(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Creates, updates or deletes an etcd role. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
     name = params["name"]
     entries = params["permissions"]

@@ -11,7 +11,7 @@ import typing as t
 
 from .._core.backup.snapshots import Retention, Snapshot
 from .._core.state.model import hex_id
-from .._operations.backup.backups import remove_outdated, replacement
+from .._operations.backup.backups import remove_outdated, staged_replacement
 from .._operations.backup.snapshot import SnapshotResult, take_snapshot
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings, snapshot_data, write_record
@@ -78,7 +78,7 @@ def _download_snapshot(params: t.Mapping[str, t.Any], path: str, check_mode: boo
         if check_mode or not params["rehearse_with"]:
             return take_snapshot(pool, path, params["stall_timeout"], check_mode)
         # The file at `path` may be the last good backup, so it is replaced only after the rehearsal.
-        with replacement(path) as candidate:
+        with staged_replacement(path) as candidate:
             download = take_snapshot(pool, candidate, params["stall_timeout"], check_mode)
             snapshot = t.cast(Snapshot, download.snapshot)
             rehearse(snapshot, params["rehearse_with"])

@@ -23,7 +23,7 @@ from .._operations.data.data_dir import is_locked
 from .._operations.data.database_file import read_database_file
 from .._operations.restore.paths import nearest_existing, require_replaceable, resolve_layout
 from .._operations.restore.restore import RestoreRequest, RestoreResult, restore, stage
-from .._operations.restore.root_password import find_match, new_hash, stored_hash
+from .._operations.restore.root_password import match_root_password, new_hash, read_root_hash
 from .._operations.restore.writer import NewMember
 from .identity_options import peer_urls_of
 from .results import Result
@@ -72,8 +72,8 @@ def _restore_data_dir(
             raise Refused(refusal)
         cluster = restored_cluster(members, params["initial_cluster_token"], snapshot.sha256, bump)
         password = _root_password(params)
-        snapshot_root_hash = stored_hash(snapshot.path)
-        password_match = find_match(snapshot_root_hash, password, params.get("previous_root_password") or "")
+        snapshot_root_hash = read_root_hash(snapshot.path)
+        password_match = match_root_password(snapshot_root_hash, password, params.get("previous_root_password") or "")
         root_hash = None
         if _must_replace_password(params, password_match):
             root_hash = new_hash(snapshot_root_hash or b"", password, cluster.cluster_id)
@@ -88,7 +88,7 @@ def _restore_data_dir(
         operation = stage if params["state"] == "staged" else restore
         restored = operation(request, check_mode)
         if restored.was_in_place and _has_another_password(layout.database, member, password):
-            raise Refused(restore_password.restored_with_another(layout.data_dir))
+            raise Refused(restore_password.restored_with_other_password(layout.data_dir))
         return _module_result(member, restored, password_match)
 
 
@@ -122,7 +122,7 @@ def _has_another_password(database: str, member: NewMember, password: str) -> bo
     # Once the member has applied an entry, the password may have been changed through etcd.
     if content is None or content.problems or content.consistent_index != member.cluster.raft_index:
         return False
-    return find_match(stored_hash(database), password) == restore_password.NEITHER
+    return match_root_password(read_root_hash(database), password) == restore_password.NEITHER
 
 
 def _not_a_member(name: str, initial_cluster: t.Iterable[str]) -> Refusal:

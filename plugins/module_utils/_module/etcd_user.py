@@ -12,7 +12,7 @@ from .._core.access.users import UserGoal, user_text
 from .._core.deploy.authentication import MAX_PASSWORD_BYTES
 from .._operations.admin.users import ensure_user
 from .._operations.cluster.endpoint_pool import EndpointPool
-from .access import COMMON, plan_data
+from .access import ACCESS_OPTIONS, plan_data
 from .arguments import connection_of
 from .etcd_module import KEEP_EMPTY
 from .results import Result
@@ -26,7 +26,7 @@ ARGUMENTS: dict[str, dict[str, t.Any]] = {
     "update_password": {"type": "str", "choices": ["always", "on_create"], "default": "always", "no_log": False},
     "no_password_changes": {"type": "bool", "default": False, "no_log": False},
     "roles": {"type": "list", "elements": "str"},
-    **COMMON,
+    **ACCESS_OPTIONS,
 }
 
 
@@ -46,7 +46,7 @@ def option_problem(params: t.Mapping[str, t.Any]) -> str:
     return ""
 
 
-def ensure(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+def manage_user(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Creates, updates or deletes an etcd user. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
     name = params["name"]
     goal = UserGoal(

@@ -57,7 +57,7 @@ def _parse_duration(duration: str) -> float | None:
     return float(sum(float(number) * _UNITS[unit] for number, unit in re.findall(_TERM, duration)))
 
 
-def ignored(environment: Environment, options: t.Mapping[str, t.Any]) -> dict[str, str]:
+def ignored_variable_warnings(environment: Environment, options: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Returns a warning, by name, for each ignored variable that would make etcdctl connect differently.
 
     The warnings do not contain the variables' values.

@@ -13,7 +13,7 @@ from .._formats.pki.x509 import InvalidCertificate
 from .._operations.host.file_facts import read_bytes
 from .._operations.host.host_files import Difference, HostFileProblem
 from .._operations.tls.ca_extension import CannotExtend, load_signing_key
-from .._operations.tls.expired import install, renewed
+from .._operations.tls.expired import install_renewals, renew_certificate
 from .etcd_host_files import diff_of
 from .etcd_module import VERBATIM, UnloggedModule
 
@@ -36,7 +36,7 @@ def main() -> None:
         results = list(_sign_certificates(params)) if params["sign"] else []
         differences: list[Difference] = []
         for path in params["paths"]:
-            differences += install(path, params["renewals"], module.check_mode)
+            differences += install_renewals(path, params["renewals"], module.check_mode)
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}. Check the path and its permissions.")
     except HostFileProblem as problem:
@@ -53,6 +53,9 @@ def _sign_certificates(params: t.Mapping[str, t.Any]) -> t.Iterator[dict[str, st
     for certificate in params["sign"]:
         try:
             signing_key = signing_key or load_signing_key(ca_key, key_text, "", params["passphrase"] or "")
-            yield {"certificate": renewed(certificate, signing_key, params["known_cas"], time.time()), "problem": ""}
+            yield {
+                "certificate": renew_certificate(certificate, signing_key, params["known_cas"], time.time()),
+                "problem": "",
+            }
         except (CannotExtend, InvalidCertificate, ValueError) as problem:
             yield {"certificate": "", "problem": str(problem)}

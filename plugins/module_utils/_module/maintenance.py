@@ -44,11 +44,11 @@ DISKS: dict[str, dict[str, t.Any]] = {
 }
 
 
-def within_space(params: t.Mapping[str, t.Any], plan: Planner) -> Planner:
+def with_space_check(params: t.Mapping[str, t.Any], plan: Planner) -> Planner:
     """Returns a planner that also checks whether the members have enough space for the planned steps."""
     disks = None if params.get("disks") is None else [Room(**disk) for disk in params["disks"]]
     space = Space(disks, usage_reader(params.get("data_dir")), params["accept"])
-    return lambda cluster, done: space.checked(plan(cluster, done), cluster, done)
+    return lambda cluster, done: space.check_plan(plan(cluster, done), cluster, done)
 
 
 @contextlib.contextmanager

@@ -49,10 +49,10 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    run_module(module, lambda: _run(module.params, module.check_mode))
+    run_module(module, lambda: _run_operation(module.params, module.check_mode))
 
 
-def _run(params: Params, check_mode: bool) -> Result:
+def _run_operation(params: Params, check_mode: bool) -> Result:
     try:
         return {"changed": False, **_OPERATION_BY_STATE[params["state"]](params, check_mode)}
     except OSError as error:
@@ -60,7 +60,7 @@ def _run(params: Params, check_mode: bool) -> Result:
 
 
 def _list_backups(params: Params, _check_mode: bool) -> Result:
-    return dict(catalog.listing(params["directory"] or "", params["path"] or "", params["count_keys"]))
+    return dict(catalog.build_listing(params["directory"] or "", params["path"] or "", params["count_keys"]))
 
 
 def _describe_earlier_restores(params: Params, _check_mode: bool) -> Result:

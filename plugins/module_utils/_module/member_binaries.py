@@ -11,7 +11,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from .._core.state.versions import same_release
+from .._core.state.versions import is_same_release
 from .._operations.host.atomic import remove_tree
 from .._operations.host.host_files import Access, Directory, HostFileProblem, Rename, ensure_files
 from .._operations.host.programs import Runner, binary_version
@@ -19,7 +19,7 @@ from .._operations.host.release_archive import checksum_of, unpack
 from .._operations.host.selinux import restore_contexts
 from . import etcd_host_files
 from .commands import runner_of
-from .etcd_module import validated
+from .etcd_module import validate_options
 
 Result = t.Dict[str, t.Any]
 
@@ -34,10 +34,10 @@ OPTIONS: dict[str, t.Any] = {
 
 
 def main() -> None:
-    run_binaries(AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True))
+    provide_binaries(AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True))
 
 
-def run_binaries(module: AnsibleModule) -> None:
+def provide_binaries(module: AnsibleModule) -> None:
     """Verifies the archive, creates the `host_files`, stages or installs the binaries, and exits the module."""
     if module.check_mode:
         module.exit_json(changed=True)
@@ -45,8 +45,8 @@ def run_binaries(module: AnsibleModule) -> None:
         params = module.params
         run = runner_of(module)
         _verify_checksum(params["archive"], params["checksum"])
-        file_options = validated(module, etcd_host_files.ALL_OPTIONS, params["host_files"] or {})
-        files_result = etcd_host_files.provided(file_options, run, check=False)
+        file_options = validate_options(module, etcd_host_files.ALL_OPTIONS, params["host_files"] or {})
+        files_result = etcd_host_files.ensure_account_and_files(file_options, run, check=False)
         module.exit_json(**_stage_and_install(params, run), diff=files_result["diff"])
     except HostFileProblem as problem:
         module.fail_json(msg=f"{problem}.")
@@ -98,7 +98,7 @@ def _stage_binaries(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             f"The archive's etcd does not run in {params['staging_dir']}",
             f"Set etcd_cluster_archive to one for {os.uname().machine}, and use a file system without noexec",
         )
-    if requested_version and not same_release(version, requested_version):
+    if requested_version and not is_same_release(version, requested_version):
         raise HostFileProblem(
             f"The archive's binary is etcd {version}, but etcd {requested_version} was requested",
             "Set etcd_cluster_archive to the archive of that version",

@@ -12,18 +12,18 @@ from .._client.errors import EtcdError
 from .._operations.cluster.exceptions import Refused
 from .._operations.discovery.schedule import is_role_file
 from .._operations.host.atomic import flush
-from .._operations.host.history import completed
+from .._operations.host.history import encode_history
 from .._operations.host.host_files import HostFileProblem
 from .._operations.host.proc import replaced_binary
 from .._operations.host.service import find_service
 from .._operations.service.activation import ALWAYS, IF_CHANGED, UNLESS_READY, Activation
 from .._operations.service.staged_files import Change
 from . import change_checks, etcd_host_files
-from .advice_context import in_context
-from .change_access import opened, require_lease
+from .advice_context import render_for_task
+from .change_access import locked_change, require_lease
 from .commands import runner_of
-from .etcd_module import VERBATIM, UnloggedModule, validated
-from .results import Result, failure, run_module
+from .etcd_module import VERBATIM, UnloggedModule, validate_options
+from .results import Result, failure_result, run_module
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -70,7 +70,7 @@ def main() -> None:
 def change_member(module: AnsibleModule) -> Result:
     """Takes a change to the member's files to `state`, such as staged or committed. Raises EtcdError, Refused."""
     params = module.params
-    with opened(module, params["record"]) as change:
+    with locked_change(module, params["record"]) as change:
         if params["run_id"]:
             require_lease(module, params["service"])
         if params["state"] == "staged":
@@ -109,8 +109,8 @@ def _apply_change(module: AnsibleModule, change: Change) -> Result:
 
 def _write_files(module: AnsibleModule, files: list[Result], directories: t.Sequence[Result] = ()) -> Result:
     """Writes files and directories in place, without staging. The entries are options of etcd_host_files."""
-    options = validated(module, etcd_host_files.OPTIONS, {"files": files, "directories": list(directories)})
-    return etcd_host_files.settled(options, check=False)
+    options = validate_options(module, etcd_host_files.OPTIONS, {"files": files, "directories": list(directories)})
+    return etcd_host_files.ensure_paths(options, check=False)
 
 
 def _record_history(module: AnsibleModule) -> Result:
@@ -118,7 +118,7 @@ def _record_history(module: AnsibleModule) -> Result:
     history = module.params["history"]
     if not history:
         return {"changed": False}
-    text = completed(history["record"], history["data_dir"], history["wal_dir"] or "")
+    text = encode_history(history["record"], history["data_dir"], history["wal_dir"] or "")
     if not text:
         return {"changed": False}
     return _write_files(
@@ -132,7 +132,7 @@ def _stage_files(module: AnsibleModule, change: Change) -> Result:
     Discards the change if no file differs and the running etcd's binary has not been replaced.
     """
     params = module.params
-    result = etcd_host_files.settled(params, check=True)
+    result = etcd_host_files.ensure_paths(params, check=True)
     for diff in result["diff"]:
         # The variables in another tool's unit may be secrets. The plan lists what changes.
         if diff["before"] and diff["before_header"].endswith(".service") and not is_role_file(diff["before_header"]):
@@ -145,7 +145,7 @@ def _stage_files(module: AnsibleModule, change: Change) -> Result:
     change.program = params["program"]
     change.settings_file = params["settings_file"]
     change.data_dir = params["data_dir"]
-    directories, files, binaries = etcd_host_files.wanted_files(params)
+    directories, files, binaries = etcd_host_files.parse_file_options(params)
     changed_paths = result["changed_paths"]
     try:
         change.stage(
@@ -217,5 +217,5 @@ def _advance_change(module: AnsibleModule, change: Change) -> Result:
         activation.resolve()
     except EtcdError as error:
         # The caller has failed already, or is about to plan the repair.
-        module.warn(in_context(failure(error)["msg"]))
+        module.warn(render_for_task(failure_result(error)["msg"]))
     return {"changed": existed}

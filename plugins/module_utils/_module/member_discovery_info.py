@@ -31,7 +31,7 @@ from .._operations.host.service import find_service
 from .._operations.host.service_environment import read_environment_file
 from .._operations.host.system_facts import describe_system
 from .._operations.lease import lease_file
-from .._operations.service.dependencies import STARTED_BY, follow
+from .._operations.service.dependencies import STARTED_BY, follow_dependencies
 from .commands import runner_of
 from .etcd_module import VERBATIM, UnloggedModule
 
@@ -92,7 +92,7 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         return {
             **_instance_data(instance, params, run, files),
             "binary_paths": binary_paths(instance_programs(instance, files), role_binaries),
-            "started_by": sorted(follow(run, stopped_units, STARTED_BY)),
+            "started_by": sorted(follow_dependencies(run, stopped_units, STARTED_BY)),
         }
 
     return {
@@ -117,7 +117,7 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
 def _lease_data(name: str) -> Result:
     """Returns whether a playbook run holds the host's lease for a unit, and the ID of its last holder, if known."""
     try:
-        current = lease_file.change(lease_file.DIRECTORY, name, lambda lease, _now: lease, check=True)
+        current = lease_file.update_lease(lease_file.DIRECTORY, name, lambda lease, _now: lease, check=True)
     except lease_file.LeaseProblem:
         # A lease that cannot be read counts as held. The task that takes it reports the cause.
         return {"run_id": "", "held": True}
@@ -162,9 +162,12 @@ def _instance_data(instance: Instance, params: t.Mapping[str, t.Any], run: Runne
     if fields["managed"] or not instance.settings:
         return fields
     # The role's own members do not need the database and certificate parsers.
-    from .._operations.discovery.details import describe  # pylint: disable=import-outside-toplevel
+    from .._operations.discovery.details import describe_foreign_instance  # pylint: disable=import-outside-toplevel
 
-    return {**fields, **describe(instance, params["pki_dir"] or "", params["client_files"], run, files)}
+    return {
+        **fields,
+        **describe_foreign_instance(instance, params["pki_dir"] or "", params["client_files"], run, files),
+    }
 
 
 def _unit_binary(instance: Instance) -> str:

@@ -25,7 +25,7 @@ from .._operations.keys.restore import Writer, plan_writes
 from .._operations.keys.selection import select_keys
 from .._operations.keys.spool import read_records
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, connection_of
-from .results import Result, failure, run_module
+from .results import Result, failure_result, run_module
 
 Params = t.Mapping[str, t.Any]
 
@@ -122,5 +122,5 @@ def _write_keys(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
                 pool.clock.sleep(settling_seconds(read_records(plan)))
                 count_gone(keyspace, read_records(plan), layout_of(params["managers"]), writer.tally)
     except (Refused, EtcdError) as cause:
-        failure_fields = {"failed": True, **failure(cause)}
+        failure_fields = {"failed": True, **failure_result(cause)}
     return {**failure_fields, "changed": rules.has_writes(writer.tally.outcomes), "outcomes": writer.tally.outcomes}

@@ -21,7 +21,7 @@ from .._operations.host.image_binary import temporary_binary
 from .._operations.keys.outline import Outline, load_outline, outline_of
 from .._operations.keys.search import search_log
 from .._operations.restore.history_check import log_difference, sample_database, sample_difference
-from .._operations.restore.member_logs import Paths, describe_logs, opened
+from .._operations.restore.member_logs import Paths, describe_logs, open_member_data
 from .._operations.restore.point_in_time import Request, replay_backup
 from .._operations.restore.replay_source import Archived, Source, archive_difference
 from .commands import runner_of
@@ -83,7 +83,7 @@ def _run_operation(module: AnsibleModule) -> Result:
             require_unchanged(params["staging"], params["sha256"], "the copy of the increments")
             return {}
         archived = Archived(**params["archived"]) if params["archived"] else None
-        with opened(data_dir, wal_dir, params["suffix"]) as paths:
+        with open_member_data(data_dir, wal_dir, params["suffix"]) as paths:
             source = Source(paths if params["uses_wal"] else None, archived)
             if params["state"] == "applied":
                 return _replay_onto_backup(module, source)

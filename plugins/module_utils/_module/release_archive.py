@@ -117,7 +117,7 @@ class Release:
         descriptor, partial = tempfile.mkstemp(dir=directory, prefix=".", suffix=PARTIAL_SUFFIX)
         try:
             with os.fdopen(descriptor, "wb") as file:
-                file.writelines(_chunks(source))
+                file.writelines(_read_chunks(source))
             _verify_checksum(partial, source, checksum)
             rename(partial, path)
         finally:
@@ -133,7 +133,7 @@ def _remove_abandoned(directory: str) -> None:
                 os.unlink(entry.path)
 
 
-def _chunks(source: str) -> t.Iterator[bytes]:
+def _read_chunks(source: str) -> t.Iterator[bytes]:
     with _open_source(source) as file:
         yield from iter(lambda: file.read(_CHUNK_BYTES), b"")
 

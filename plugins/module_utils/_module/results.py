@@ -15,8 +15,8 @@ from .._core.refusals.advice import MODULE, Advice, Text, advise, either
 from .._core.refusals.check_table import checks_text
 from .._core.state.model import STALLING_DISKS, hex_id
 from .._operations.cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
-from .advice_context import advice_context, in_context, is_probe
-from .arguments import environment_warnings, out_of_range
+from .advice_context import advice_context, is_probe, render_for_task
+from .arguments import environment_warnings, range_problem
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
@@ -31,11 +31,11 @@ def run_module(module: AnsibleModule, operation: t.Callable[[], Result]) -> None
     """
     for warning in environment_warnings(module.params):
         module.warn(warning)
-    problem = out_of_range(module.params)
+    problem = range_problem(module.params)
     if problem:
         module.fail_json(msg=problem, changed=False, done=[])
     has_failed, result = _try_operation(operation)
-    result = in_context(result)
+    result = render_for_task(result)
     if has_failed:
         module.fail_json(**result)
     warnings = result.pop("warnings", ())
@@ -50,12 +50,12 @@ def _try_operation(operation: t.Callable[[], Result]) -> tuple[bool, Result]:
     try:
         return False, operation()
     except ApplyFailed as stop:
-        return True, {**failure(stop.cause), **failure_context(stop)}
+        return True, {**failure_result(stop.cause), **failure_context(stop)}
     except (Refused, EtcdError, InvalidEndpoint) as cause:
-        return True, {**failure(cause), "changed": False, "done": []}
+        return True, {**failure_result(cause), "changed": False, "done": []}
     except Exception as fault:  # noqa: BLE001  # pylint: disable=broad-except  # no traceback reaches a user
         message = f"internal module error ({type(fault).__name__}: {fault})"
-        return True, failure(EtcdError(SERVER_ERROR, message, next_step=_REPORT_BUG))
+        return True, failure_result(EtcdError(SERVER_ERROR, message, next_step=_REPORT_BUG))
 
 
 _REPORT_BUG = (
@@ -63,7 +63,7 @@ _REPORT_BUG = (
 )
 
 
-def failure(cause: Exception) -> Result:
+def failure_result(cause: Exception) -> Result:
     """Returns the result fields for an exception: `msg`, and `refusal` or `error`. The caller renders their advice."""
     if isinstance(cause, Refused):
         return _refused_data(cause)

@@ -22,7 +22,7 @@ from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
 from .._formats.raft.continuation import MissingEntries
 from .._operations.archive.capture import Commit, capture, query_commit
-from .._operations.archive.directory import backup_file, locked, remove_orphans
+from .._operations.archive.directory import backup_file, lock_directory, remove_orphans
 from .._operations.archive.state import State, read_state, write_state
 from .._operations.archive.store import Store
 from .._operations.archive.upload import Destination, upload
@@ -190,7 +190,7 @@ class Archive(Job):
         if os.path.exists(self.store.path(backup_file(state.base.name))):
             return
         # The retention of a backup that has just ended may have deleted it.
-        with locked(self.store.directory):
+        with lock_directory(self.store.directory):
             if not self._backup_status():
                 raise MissingEntries(f"the backup {state.base.name} was deleted")
 
@@ -243,7 +243,7 @@ class Archive(Job):
         """Returns a lock against the backup job if the off-site command copies the directory, or else a no-op."""
         if self.destination.copies_directory:
             # The files must not change while the command copies them.
-            return locked(self.store.directory)
+            return lock_directory(self.store.directory)
         return contextlib.nullcontext()
 
     def _upload_pending(self, state: State) -> State:

@@ -12,7 +12,7 @@ import typing as t
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.snapshots import Retention, Snapshot
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
-from .._operations.archive.directory import ENCRYPTED, locked, remove_orphans
+from .._operations.archive.directory import ENCRYPTED, lock_directory, remove_orphans
 from .._operations.backup.backups import rehearsal_status, remove_outdated, staging_path, store_snapshot
 from .._operations.backup.encrypted import store_encrypted
 from .._operations.backup.offsite import copy_offsite, keeps_copies
@@ -38,12 +38,12 @@ _DEFAULTS = {
 class Backup(Job):
     def exclusive(self) -> t.ContextManager[None]:
         # The archive takes backups too.
-        return locked(self.settings["directory"])
+        return lock_directory(self.settings["directory"])
 
     def work(self) -> str:
         """Takes a backup, rehearses its restore, copies it off-site and applies retention. Returns the log line."""
         self.settings = {**_DEFAULTS, **self.settings}
-        snapshot = self._take()
+        snapshot = self._take_snapshot()
         self.result.update(newest=snapshot_data(snapshot))
         self.result.update(self._rehearse(snapshot))
         self.result["offsite_error"] = self._copy_offsite(snapshot)
@@ -81,7 +81,7 @@ class Backup(Job):
                 shutil.rmtree(directory, ignore_errors=True)
         return error
 
-    def _take(self) -> Snapshot:
+    def _take_snapshot(self) -> Snapshot:
         """Downloads a snapshot of the cluster into the backup directory, and returns it."""
         directory = self.settings["directory"]
         self._allow_time_for(0)

@@ -11,7 +11,14 @@ import typing as t
 from .._core.health.alarms import DisarmOptions, plan_disarming
 from .._core.health.defragmentation import Threshold, plan_defragmentation
 from .._core.health.space import Space, rooms_of
-from .._core.health.unattended import SKIPPED_CODES, TURN_SECONDS, check_no_run, check_not_corrupt, own_part, unattended
+from .._core.health.unattended import (
+    SKIPPED_CODES,
+    TURN_SECONDS,
+    check_no_run,
+    check_not_corrupt,
+    check_unattended_plan,
+    plan_for_own_member,
+)
 from .._core.member.plan import Verdict
 from .._core.refusals.refusal import Refusal
 from .._core.state.model import Cluster
@@ -91,13 +98,15 @@ class Maintenance(Job):
     def _restrict_to_this_host(self, verdict: Verdict, cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
         """Returns the part of a plan that this host's timer may apply now, or the refusal that prevents it."""
         # The lease is only read, before each step, so a playbook is never refused because of a timer.
-        lease_check = lease_file.change(lease_file.DIRECTORY, self.settings["service"], check_no_run, check=True)
+        lease_check = lease_file.update_lease(lease_file.DIRECTORY, self.settings["service"], check_no_run, check=True)
         other_run = lease_check if isinstance(lease_check, Refusal) else None
         member = self.settings["member"]
-        verdict = unattended(verdict, cluster, other_run, self.settings["accept"])
+        verdict = check_unattended_plan(verdict, cluster, other_run, self.settings["accept"])
         disks = find_disks(self._data_dir) if self._data_dir else []
         space = Space(rooms_of(member, disks), self._usage)
-        return own_part(space.checked(verdict, cluster, done), cluster, member, self._seconds_unchanged(verdict))
+        return plan_for_own_member(
+            space.check_plan(verdict, cluster, done), cluster, member, self._seconds_unchanged(verdict)
+        )
 
     def _seconds_unchanged(self, verdict: Verdict) -> float:
         """Remembers the plan's defragmentation steps, and returns for how many seconds they have been the same."""

@@ -9,7 +9,7 @@ from ...module_utils._core.role.data import disposal
 from ...module_utils._core.state.versions import may_have_v2_keys
 from .._action import Result
 from .._scope import BACKUP_HOST, writes
-from .._step import End, Step, tolerated
+from .._step import End, Step, without_failure
 from . import discard, protections
 from .change import data_paths
 
@@ -39,16 +39,16 @@ def take(step: Step) -> Result:
     if result.get("failed"):
         _handle_failure(step, result)
     if not backup["src"] and may_have_v2_keys(step.run.of(step.host).observed["version"]):
-        keys = disposal.v2_keys(step.run, {step.host: discard.read(step, step.host)})
+        keys = disposal.v2_keys_text(step.run, {step.host: discard.read_stored_data(step, step.host)})
         if keys:
             step.warn(f"Backups contain only v3 data. They leave out {keys}.")
-    return tolerated(result)
+    return without_failure(result)
 
 
 def _data_dir_options(step: Step) -> Result:
     """Returns the options with which etcd_backup reads this host's data directory, or {} to use the snapshot API."""
     run = step.run.of(step.host)
-    if not disposal.planned(run)["backup_host"]:
+    if not disposal.decided_disposal(run)["backup_host"]:
         return {}
     source = {**data_paths(run), "program": run.desired["binary"]}
     if not run.observed["version"]:
@@ -65,7 +65,7 @@ def _handle_failure(step: Step, result: Result) -> None:
     run = step.run
     is_saved = "snapshot" in result
     message = result.get("msg", "")
-    if not disposal.may_continue(run, is_saved, result.get("refusal", {}).get("code", "")):
+    if not disposal.may_continue_after_failed_backup(run, is_saved, result.get("refusal", {}).get("code", "")):
         if not run.operation.only_backs_up:
             step.warn("The backup has failed. To continue without one, use -e etcd_cluster_backup_before_change=false.")
         raise End(result)
@@ -73,4 +73,4 @@ def _handle_failure(step: Step, result: Result) -> None:
         # `check` reports a failed rehearsal or off-site copy.
         step.warn(message)
     else:
-        step.warn(disposal.missing_backup(run, disposal.planned(run), message.rstrip(".")))
+        step.warn(disposal.missing_backup_text(run, disposal.decided_disposal(run), message.rstrip(".")))

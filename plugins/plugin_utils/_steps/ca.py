@@ -16,7 +16,7 @@ from ...module_utils._core.role.identity.directories import check_ca_directory
 from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.role.tls import certificates, signing
-from ...module_utils._core.state.cluster_name import composed
+from ...module_utils._core.state.cluster_name import composed_name
 from ...module_utils._core.tls.ca_state import CAS
 from .._action import Result
 from .._scope import CA_HOST, CA_KEY_HOST, reads, writes
@@ -89,7 +89,7 @@ def create(step: Step) -> Result:
 def _create_cas(step: Step, directory: str) -> None:
     options = step.run.options
     paths = [f"{directory}/{name}" for name in CAS]
-    name = composed(options["name"])
+    name = composed_name(options["name"])
     _write_cas(
         step, **_directory_options(step.run, directory), create=paths, organization=name, days=options["ca_days"]
     )
@@ -151,7 +151,7 @@ def sign(step: Step, requests: t.Sequence[Result], **validity: t.Any) -> Result:
     run = step.run
     args = {
         "certificates": requests,
-        "organization": composed(run.options["name"]),
+        "organization": composed_name(run.options["name"]),
         "days": run.options["certificate_days"],
         "passphrase": run.ca_passphrase or None,
         "ca_keys": {path: _read_vaulted_key(step, path) for path in certificates.vaulted_keys(run, requests)},
@@ -195,7 +195,7 @@ def _rename_in_ca_dir(step: Step, old: str, new: str) -> None:
 def prepare_new(step: Step) -> Result:
     """Begins a CA rotation: creates new CAs in `new-prepared`, and deletes the stages of any earlier rotation."""
     directory = step.run.options["ca_dir"]
-    without_keys = signing.keyless(step.run)
+    without_keys = signing.keyless_state(step.run)
     if without_keys:
         # Store the CAs of the hosts first: they include the new CAs of an earlier rotation that the hosts depend on.
         texts = {f"{directory}/{name}.crt": text for name, text in without_keys.common_cas.items()}

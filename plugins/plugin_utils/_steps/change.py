@@ -15,9 +15,9 @@ from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.role.identity.host_history import NEW_CLUSTER_ID, final_record, history_file
 from ...module_utils._core.role.install import files
 from ...module_utils._core.role.install.etcdctl import due_script
-from ...module_utils._core.role.report.changes import history
+from ...module_utils._core.role.report.changes import extended_history
 from ...module_utils._core.role.run import pending
-from ...module_utils._core.role.run.cluster_checks import healthy_voters
+from ...module_utils._core.role.run.cluster_checks import verify_healthy_voters
 from ...module_utils._core.role.run.group import desired_members, query_host
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.role.tls import certificates
@@ -35,12 +35,12 @@ def data_paths(run: Run) -> Data:
     return {"data_dir": run.options["data_dir"], "wal_dir": run.desired["custom_wal_dir"] or None}
 
 
-def member_data(run: Run) -> Data:
+def member_data_options(run: Run) -> Data:
     """Returns the options with which etcd_host_info finds the member's data."""
     return {"name": run.member_name, "peer_urls": run.options["peer_urls"], **data_paths(run)}
 
 
-def call(step: Step, state: str, **args: t.Any) -> Call:
+def change_call(step: Step, state: str, **args: t.Any) -> Call:
     """Returns the call of member_change that brings the change of this host's files to `state`."""
     options = step.run.options
     shared = {"record": step.run.desired["change_record"], "service": options["service"], "run_id": lease.run_id(step)}
@@ -83,7 +83,7 @@ def stage_files(step: Step, unpacked: t.Sequence[str] = (), live_settings: str =
         "always_test": pending.needs_trial(run),
     }
     _leases.update(step.host, change_record=desired["change_record"])
-    return step.call(call(step, "staged", **args))
+    return step.call(change_call(step, "staged", **args))
 
 
 @writes(EACH_HOST)
@@ -105,7 +105,7 @@ def activate_tls(step: Step) -> Result:
     """Puts those staged TLS files in place that the running member does not depend on."""
     unused = pending.unused_tls_files(step.run)
     step.when(unused, "the running member does not depend on some staged TLS files")
-    return step.call(call(step, "committed", only=unused))
+    return step.call(change_call(step, "committed", only=unused))
 
 
 @writes(MOVE_HOST)
@@ -116,8 +116,8 @@ def renew_certificates(step: Step) -> Result:
     """
     handshakes = certificates.renewal_handshakes(step.run)
     step.calls(
-        call(step, "activated", handshakes=handshakes["before"], only=step.run.desired["leaf_files"]),
-        call(step, "committed", handshakes=handshakes["after"], only=[]),
+        change_call(step, "activated", handshakes=handshakes["before"], only=step.run.desired["leaf_files"]),
+        change_call(step, "committed", handshakes=handshakes["after"], only=[]),
     )
     return {}
 
@@ -127,14 +127,14 @@ def commit_certificates(step: Step) -> Result:
     """Commits the certificates that are still staged. Returns what the run has changed on this host."""
     run = step.run
     if run.change and run.change["pending"]:
-        step.call(call(step, "committed"))
-    return dict(history(run))
+        step.call(change_call(step, "committed"))
+    return dict(extended_history(run))
 
 
 @reads(EACH_HOST)
 def record(step: Step) -> Result:
     """Returns what the run has changed on this host so far, for the summary."""
-    return dict(history(step.run))
+    return dict(extended_history(step.run))
 
 
 def _commit(step: Step, *live_files: FileData) -> None:
@@ -144,12 +144,12 @@ def _commit(step: Step, *live_files: FileData) -> None:
     """
     run = step.run
     files = list(live_files)
-    record = final_record(run, identity.read)
+    record = final_record(run, identity.parse_chain)
     if pending.needs_commit(run) or (record and record["cluster_id"] == NEW_CLUSTER_ID):
         history_option = None
         if record:
             history_option = {"path": history_file(run), "record": record, **data_paths(run)}
-        step.call(call(step, "committed", live_files=files, history=history_option))
+        step.call(change_call(step, "committed", live_files=files, history=history_option))
     else:
         calls = []
         if files:
@@ -172,14 +172,14 @@ def script_files(run: Run) -> list[FileData]:
 def commit(step: Step) -> Result:
     """Commits the files that are still staged. Returns what the run has changed on this host."""
     _commit(step)
-    return dict(history(step.run))
+    return dict(extended_history(step.run))
 
 
 def _tls_calls(run: Run) -> list[Call]:
     """Returns the call that verifies this host's TLS connections, or no call without TLS and in check mode."""
     if not run.options["tls"] or run.check_mode:
         return []
-    return [handshakes_call(run, certificates.handshakes(run))]
+    return [handshakes_call(run, certificates.handshake_checks(run))]
 
 
 @writes(EACH_HOST)
@@ -205,7 +205,7 @@ def finish(step: Step, release: bool = True) -> Result:
         verified = {"status": _verify_members(step)}
     if release and not (run.operation.deploys and run.plan["needs_completion"]):
         lease.finish(step)
-    return {**history(run), **verified}
+    return {**extended_history(run), **verified}
 
 
 def _verify_members(step: Step) -> Result:
@@ -219,6 +219,6 @@ def _verify_members(step: Step) -> Result:
         time.sleep(1)
     else:
         status = step.call(query)
-    step.verify(healthy_voters(step.run, t.cast(StatusData, status)))
+    step.verify(verify_healthy_voters(step.run, t.cast(StatusData, status)))
     identity.warn_of_concerns(step, status)
     return status

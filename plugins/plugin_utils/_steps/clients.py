@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from ...module_utils._core.options.clients import passwords
 from ...module_utils._core.role.clients import client_checks, clients
-from ...module_utils._core.role.run.conditions import authenticates
+from ...module_utils._core.role.run.conditions import ensures_authentication
 from .._action import Result
 from .._scope import CLIENT, CONTROLLER, MOVE_QUERY_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
 
 
-def authentication(step: Step) -> Call:
+def authentication_call(step: Step) -> Call:
     """Returns the call that enables authentication with the inventory's root password."""
     options = step.run.options
     args = {
@@ -30,8 +30,8 @@ def enable_authentication(step: Step) -> Result:
 
     This follows the moves, so that no member joins while users and roles are incomplete.
     """
-    step.when(authenticates(step.run) and not step.run.check_mode, "etcd_cluster_root_password is set")
-    return step.call(authentication(step))
+    step.when(ensures_authentication(step.run) and not step.run.check_mode, "etcd_cluster_root_password is set")
+    return step.call(authentication_call(step))
 
 
 def account_calls(step: Step) -> list[Call]:
@@ -101,22 +101,22 @@ def update(step: Step) -> Result:
 @reads(CONTROLLER)
 def require_inspected(step: Step) -> Result:
     """Fails if the inspection of a client has failed."""
-    step.verify(client_checks.inspected_clients(step.run))
+    step.verify(client_checks.inspection_failure(step.run))
     return {}
 
 
 @reads(CONTROLLER)
 def require_updated(step: Step) -> Result:
     """Fails if the update of a client has failed."""
-    step.verify(client_checks.updated_clients(step.run))
+    step.verify(client_checks.update_failure(step.run))
     return {}
 
 
 @reads(CONTROLLER)
 def require_connected(step: Step) -> Result:
     """Fails unless the clients use their endpoints, and shows any notes about them."""
-    step.verify(client_checks.inspected_clients(step.run))
-    step.require(client_checks.connected_clients(step.run))
+    step.verify(client_checks.inspection_failure(step.run))
+    step.require(client_checks.check_clients_keep_endpoint(step.run))
     return step.show(client_checks.client_notes(step.run))
 
 
@@ -124,7 +124,7 @@ def require_connected(step: Step) -> Result:
 def plan(step: Step) -> Result:
     """Refuses the run before the cluster changes if the clients could not follow the plan."""
     run = step.run
-    step.verify(client_checks.inspected_clients(run))
+    step.verify(client_checks.inspection_failure(run))
     step.require(client_checks.client_preflight(run))
     if run.desired["read_only"] and run.desired["manages_authentication"] and run.plan["has_quorum"]:
         step.calls(*account_calls(step))
@@ -136,7 +136,7 @@ def find_work(step: Step) -> Result:
     """Returns as `has_work` whether the clients or their users must change, when the members need no change."""
     run = step.run
     step.when(clients.has_clients(run), "the role manages clients", keep={"has_work": False})
-    step.verify(client_checks.inspected_clients(run))
+    step.verify(client_checks.inspection_failure(run))
     if not clients.clients_need_work(run):
         step.calls(*account_calls(step))
     has_work = step.changed or clients.clients_need_work(run)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from ...module_utils._core.role.data.key_restore import check_same_selection
 from ...module_utils._core.role.data.restore_source import encrypts_backup
 from ...module_utils._core.role.run import play
-from ...module_utils._core.role.run.reachability import connected, connection_errors
+from ...module_utils._core.role.run.reachability import connected_hosts, connection_errors
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._operations.backup.age import check_recipients
 from .. import _plaintext
@@ -27,7 +27,7 @@ def check(step: Step) -> Result:
     """
     _plaintext.remove_leftovers()
     # The task's own host may be unreachable.
-    run = step.run if step.run.maybe_options else next(connected(step.run), None)
+    run = step.run if step.run.maybe_options else next(connected_hosts(step.run), None)
     errors = connection_errors(step.run)
     if run:
         _check_play(step, run)
@@ -38,7 +38,7 @@ def check(step: Step) -> Result:
     # The list of backups helps to decide whether to wait for an unreachable host.
     if run and run.operation.restores_file and errors:
         restore_source.locate(step, run)
-    reachability.require(step, errors)
+    reachability.require_reachable(step, errors)
     return {}
 
 

@@ -16,7 +16,7 @@ def _read_member_data(step: Step, host: str, **args: t.Any) -> dict[str, t.Any]:
     return step.call(Call("member_data", {**data_paths(step.run.of(host)), **args}, required=False, host=host))
 
 
-def compare(step: Step, hosts: t.Sequence[str], revision: int | None = None) -> dict[str, Copy]:
+def read_digests(step: Step, hosts: t.Sequence[str], revision: int | None = None) -> dict[str, Copy]:
     """Returns comparable digests of each host's database. A host on which the module fails has no digests.
 
     Without `revision`, the origins are read too, and each pair has a digest at the last revision that both have.

@@ -17,13 +17,13 @@ from ...module_utils._core.diagnosis.diagnose import Diagnosis
 from ...module_utils._core.diagnosis.observation import Observation
 from ...module_utils._core.output.status_text import check_text, status_text
 from ...module_utils._core.records.hosts import Observed
-from ...module_utils._core.refusals.advice import worded
+from ...module_utils._core.refusals.advice import render_advice
 from ...module_utils._core.role.clients.client_checks import client_findings
 from ...module_utils._core.role.clients.root_password import with_login_step
 from ...module_utils._core.role.identity.identity_report import clusters_text, context_of, identity_findings
 from ...module_utils._core.role.report import offers
 from ...module_utils._core.role.report.drift_findings import drift_findings, plaintext_findings
-from ...module_utils._core.role.report.evidence import observation, query_options
+from ...module_utils._core.role.report.evidence import build_observation, query_options
 from ...module_utils._core.role.run.group import connection, query_host
 from ...module_utils._core.role.run.host_prerequisites import credential_findings, dependent_findings
 from ...module_utils._core.role.run.state import Run
@@ -31,9 +31,9 @@ from ...module_utils._core.state.finding import FAILURE, Finding
 from .._action import Result
 from .._observation import all_backups
 from .._scope import CONTROLLER, QUERY_HOST, reads
-from .._step import Call, End, Step, tolerated
+from .._step import Call, End, Step, without_failure
 from . import copies, lease, recover
-from .hosts import brief_inspection, with_evidence
+from .hosts import brief_inspection_options, inspect_with_evidence
 
 # The steps that start, await or query members.
 _STEPS_USING_MEMBERS = ("members.", "reboot.", "plan.", "change.finish", "identity.verify")
@@ -50,7 +50,7 @@ def _diagnose(step: Step, observed: Observation) -> Diagnosis:
     Also compares the members' databases if etcd has reported a difference.
     """
     member_names = {member.host: member.name for member in hosts_to_compare(observed)}
-    copies_by_host = copies.compare(step, list(member_names))
+    copies_by_host = copies.read_digests(step, list(member_names))
     observed = replace(observed, copies={member_names[host]: copy for host, copy in copies_by_host.items()})
     return offers.verified_diagnosis(step.run, observed, _planners(step))
 
@@ -64,14 +64,14 @@ def _planners(step: Step) -> offers.Planners:
         return step.probe(Call(module, {**connection(run, host), **args}, required=False, host=host))
 
     def read_data(host: str) -> Result:
-        return step.probe(recover.read_call(run.of(host))._replace(required=False, host=host))
+        return step.probe(recover.read_data_dir_call(run.of(host))._replace(required=False, host=host))
 
     return offers.Planners(ask, read_data)
 
 
 def _observe(run: Run, cluster: t.Mapping[str, t.Any], other_findings: t.Iterable[Finding] = ()) -> Observation:
     """Returns the input of a diagnosis: the result of etcd_cluster_info, the inspected hosts and the backups."""
-    observed = observation(run, with_login_step(run, cluster), run.reachable, identity_findings(run, cluster))
+    observed = build_observation(run, with_login_step(run, cluster), run.reachable, identity_findings(run, cluster))
     backups = all_backups(observed.results, run.options.get("backup_dir", ""))
     return replace(
         observed, backups=backups, others=[*credential_findings(run), *dependent_findings(run), *other_findings]
@@ -96,8 +96,8 @@ def status(step: Step) -> Result:
     text = status_text(observed, diagnosis.findings)
     # If authentication is impossible, the result still describes the endpoints.
     if "members" in cluster or "endpoints" in cluster:
-        return {**tolerated(cluster), **_findings_result(run, diagnosis.findings), **step.show(text)}
-    return {**failures.explained(cluster, diagnosis, observed.context), "msg": text, "text": text}
+        return {**without_failure(cluster), **_findings_result(run, diagnosis.findings), **step.show(text)}
+    return {**failures.with_diagnosis(cluster, diagnosis, observed.context), "msg": text, "text": text}
 
 
 @reads(CONTROLLER)
@@ -115,7 +115,7 @@ def check(step: Step) -> Result:
     return {**_findings_result(run, findings), **step.show(text)}
 
 
-def explain(step: Step, name: str, result: Result) -> Result:
+def explain_failure(step: Step, name: str, result: Result) -> Result:
     """Returns the failed result of the step `name`, with a diagnosis where that helps.
 
     The diagnosis inspects the hosts again. If that fails too, the result gets none.
@@ -124,22 +124,24 @@ def explain(step: Step, name: str, result: Result) -> Result:
     if "findings" in result or not (run.maybe_options and run.reachable):
         return result
     context = context_of(run)
-    result = with_login_step(run, worded(result, context, keeps_remedies=True))
+    result = with_login_step(run, render_advice(result, context, keeps_remedies=True))
     offer = failures.discarding_offer(result, context)
     with contextlib.suppress(AnsibleError, End):
-        is_refused = offer and offers.objection_to(run, observation(run, {}, run.reachable), offer, _planners(step))
+        is_refused = offer and offers.objection_to(
+            run, build_observation(run, {}, run.reachable), offer, _planners(step)
+        )
         if is_refused or failures.needs_diagnosis(result, name.startswith(_STEPS_USING_MEMBERS)):
-            observed = observation(run, _query_cluster(step, query_host(run)), dict(_inspect_all(step)))
+            observed = build_observation(run, _query_cluster(step, query_host(run)), dict(_inspect_all(step)))
             # After a plan, the run may have enabled TLS.
             if not run.maybe_plan:
                 observed = replace(observed, others=plaintext_findings(run))
-            return dict(failures.explained(result, _diagnose(step, observed), context))
-    return dict(failures.after_rollback(result, run.member_name, context))
+            return dict(failures.with_diagnosis(result, _diagnose(step, observed), context))
+    return dict(failures.with_rollback_finding(result, run.member_name, context))
 
 
 def _inspect_all(step: Step) -> t.Iterator[tuple[str, Observed]]:
     """Yields each host that is still reachable, with a new inspection that has the evidence for a diagnosis."""
     for host in step.run.reachable:
         with contextlib.suppress(AnsibleConnectionFailure):
-            call = Call("etcd_host_info", brief_inspection(step.run.of(host)), host=host)
-            yield host, t.cast(Observed, with_evidence(step, call))
+            call = Call("etcd_host_info", brief_inspection_options(step.run.of(host)), host=host)
+            yield host, t.cast(Observed, inspect_with_evidence(step, call))

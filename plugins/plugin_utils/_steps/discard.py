@@ -15,7 +15,7 @@ from . import copies
 from .change import data_paths
 
 
-def read(step: Step, host: str) -> StoredData:
+def read_stored_data(step: Step, host: str) -> StoredData:
     """Returns what the host's data directory holds. For a restore, also reads the revisions of earlier clusters."""
     run = step.run.of(host)
     revision_sources = {"backup_dir": run.options["backup_host_dir"], "revision_file": revision.host_file(run)}
@@ -30,18 +30,18 @@ def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: s
 
     `responds` says whether the cluster can be queried. `new_cluster_id` is that of the cluster that a restore creates.
     """
-    stored_data = {host: read(step, host) for host in hosts}
+    stored_data = {host: read_stored_data(step, host) for host in hosts}
     live = _query_live_cluster(step) if hosts and responds else None
     timestamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
-    result = disposal.decide(step.run, stored_data, live, timestamp, new_cluster_id)
+    result = disposal.decide_disposal(step.run, stored_data, live, timestamp, new_cluster_id)
     replica_hosts = [host for host, fate in result["fates"].items() if fate == disposal.REPLICA]
     for host in replica_hosts:
-        remaining = disposal.remaining_hosts(step.run, hosts, t.cast(disposal.Live, live))
-        own_copy, *remaining_copies = copies.compare(
+        remaining = disposal.remaining_hosts(step.run, hosts, t.cast(disposal.LiveCluster, live))
+        own_copy, *remaining_copies = copies.read_digests(
             step, [host, *remaining], stored_data[host]["revision"] or 0
         ).values()
         result["fates"][host] = disposal.replica_fate(own_copy, remaining_copies)
-    for refusal in disposal.check_consent(step.run, result):
+    for refusal in disposal.check_v2_key_loss(step.run, result):
         step.changed = False
         step.show(disposal.plan_text(result))
         step.require([refusal])
@@ -50,17 +50,17 @@ def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: s
     return result
 
 
-def _query_live_cluster(step: Step) -> disposal.Live | None:
+def _query_live_cluster(step: Step) -> disposal.LiveCluster | None:
     """Returns the running cluster's ID, member IDs and highest revision, or None if it has no quorum."""
     status = step.call(step.etcd("etcd_cluster_info", expires_within_days=0)._replace(required=False))
     if not status.get("has_quorum"):
         return None
     ids = frozenset(member["id"] for member in status["members"])
-    return disposal.Live(status["cluster_id"], ids, max(member["revision"] or 0 for member in status["members"]))
+    return disposal.LiveCluster(status["cluster_id"], ids, max(member["revision"] or 0 for member in status["members"]))
 
 
 def keep(step: Step) -> None:
     """Sets this host's data aside if the plan keeps it. Must precede every deletion of a member's data."""
-    planned = disposal.planned(step.run)
+    planned = disposal.decided_disposal(step.run)
     if disposal.kept_paths(planned, step.host):
         step.call(Call("member_data", {**data_paths(step.run), "keep_as": planned["suffix"]}))

@@ -60,7 +60,7 @@ def _compare_only_protections(step: Step, run: Run, reason: str) -> Result:
     settings = {flag: value for flag, value in run.desired["settings"].items() if flag in check_comparison.TLS_FLAGS}
     if settings and run.options["tls"]:
         args = {"service": run.options["service"], "program": run.desired["binary"], "settings": settings}
-        inspection = step.probe(Call("etcd_host_info", {**change.member_data(run), **args}, required=False))
+        inspection = step.probe(Call("etcd_host_info", {**change.member_data_options(run), **args}, required=False))
         run = run.updated(observed={**run.observed, "host": inspection.get("host", run.observed["host"])})
     return _comparison(check_comparison.missing_protections(run), unknown=reason)
 
@@ -70,12 +70,12 @@ def _compare_everything(step: Step, run: Run) -> Result:
     verdicts: list[object] = [check_job_units(run.options)]
     if not run.desired["is_foreign"]:
         bundles = _given_ca_bundles(step, run)
-        run = check_comparison.with_inspection(run, t.cast(Observed, step.probe(hosts.inspection(run))), bundles)
+        run = check_comparison.with_inspection(run, t.cast(Observed, step.probe(hosts.inspection_call(run))), bundles)
         verdicts += [verify(run, host_problems(run)), *host_preflight(run, lambda: hosts.settings_problems(run))]
     refusals = [verdict for verdict in verdicts if isinstance(verdict, Refusal)]
     obstacles = [f"First solve {refusal.code}: {refusal.message}. " + refusal.next_step for refusal in refusals]
     with step.rendering(run):
-        drift = check_comparison.all_differences(run, identity.read)
+        drift = check_comparison.all_differences(run, identity.parse_chain)
     for job in differences.outdated_jobs(run, drift):
         with step.secret():
             stored = step.probe(Call("ansible.legacy.slurp", {"src": job["config_file"]}))["content"]
@@ -99,10 +99,10 @@ def compare_access(step: Step) -> Result:
     step.when(step.run.root_password or client_accounts(step.run), "the inventory has a root password or client users")
     if not step.run.status.get("has_quorum"):
         return _comparison((), unknown="That needs a quorum that accepts the login.")
-    return access(step)
+    return access_differences(step)
 
 
-def access(step: Step) -> Result:
+def access_differences(step: Step) -> Result:
     """Returns how authentication, users and roles differ from the inventory, by running their modules in check mode.
 
     In the result, `consents` has the refusal codes that a deployment would need accepted.

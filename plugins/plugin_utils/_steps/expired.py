@@ -12,7 +12,7 @@ from ...module_utils._core.role.existing.startable import check_disks_of
 from .._action import Result
 from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
-from .members import gate, service
+from .members import gate_call, service_call
 
 
 @reads(CA_HOST)
@@ -29,7 +29,7 @@ def plan(step: Step) -> Result:
         signed.update(_sign(step, key, sorted(texts)))
     step.require(expired.check_renewed(run, {old: renewal["problem"] for old, renewal in signed.items()}))
     renewals = {old: renewal["certificate"] for old, renewal in signed.items() if renewal["certificate"]}
-    is_cut_off = expired.is_cut_off(run)
+    is_cut_off = expired.must_renew_before_plan(run)
     result = {"renewals": renewals, "is_cut_off": is_cut_off, "is_due": is_cut_off or bool(renewals)}
     step.when(result["is_due"], "a certificate of the previous tool has expired", keep=result)
     step.require(adoption.check_members(run))
@@ -57,7 +57,7 @@ def _renewals(step: Step) -> Result:
 def prepare(step: Step) -> Result:
     """Checks the disks of the members to restart, and renews any copy of an expired CA in the CA directory."""
     run = step.run
-    step.require(check_disks_of(run, expired.restarted(run)))
+    step.require(check_disks_of(run, expired.members_to_restart(run)))
     paths = [f"{run.options['ca_dir']}/{name}.crt" for name in run.ca["certificates"] if run.desired["private_ca"]]
     step.when(paths, "the CA directory has certificates")
     return step.call(Call("expired_certificates", {"paths": paths, "renewals": _renewals(step)}))
@@ -76,10 +76,12 @@ def install(step: Step) -> Result:
 def start(step: Step) -> Result:
     """Starts a member that expired certificates may have cut off, or restarts it if its CA had expired."""
     run = step.run
-    step.when(expired.is_cut_off(run) and expired.may_start(run), "the member has its data, and may be cut off")
+    step.when(
+        expired.must_renew_before_plan(run) and expired.may_start(run), "the member has its data, and may be cut off"
+    )
     if not expired.has_expired_ca(run):
-        return step.call(service(run, "started"))
-    step.call(service(run, "dependents_recorded"))
+        return step.call(service_call(run, "started"))
+    step.call(service_call(run, "dependents_recorded"))
     # One job, so that an interrupted run leaves no member stopped. It ends only when the others have started too.
     step.command("systemctl", "restart", "--no-block", run.options["service"])
     return {}
@@ -88,5 +90,7 @@ def start(step: Step) -> Result:
 @writes(QUERY_HOST)
 def await_members(step: Step) -> Result:
     """Waits until the members that have their data are healthy. The plan reports a member without data."""
-    step.calls(*(gate(step, "running", host.member_name) for host in step.run.everywhere if expired.may_start(host)))
+    step.calls(
+        *(gate_call(step, "running", host.member_name) for host in step.run.everywhere if expired.may_start(host))
+    )
     return {}

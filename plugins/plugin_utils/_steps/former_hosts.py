@@ -51,13 +51,13 @@ def _delete_secrets_and_timers(step: Step, run: Run) -> Result:
     discovery = t.cast(Discovery, step.call(Call("member_discovery_info", {"service": run.options["service"]})))
     instance = former_hosts.own_instance(run, discovery)
     data = step.call(Call("member_data", data_paths(run)))["data"]
-    if not former_hosts.has_left(run, step.host, instance, data):
+    if not former_hosts.belongs_to_removed_member(run, step.host, instance, data):
         return _NOT_CLEANED
     tls_files, kept = former_hosts.tls_files(run, step.host, discovery)
     units: list[str] = []
     paths: list[str] = []
     for job in former_hosts.own_jobs(run, step.host, discovery):
-        timer = jobs.removal(run, job)
+        timer = jobs.removal_options(run, job)
         units += timer["units"]
         paths += timer["paths"]
     if instance:

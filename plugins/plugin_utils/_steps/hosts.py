@@ -28,22 +28,22 @@ from .._action import Result
 from .._scope import EACH_HOST, reads, writes
 from .._step import Call, Step
 from . import change, former_hosts, identity, lease, protections
-from .jobs import checks as job_checks
+from .jobs import check_calls as job_checks
 
 
-def brief_inspection(run: Run) -> Data:
+def brief_inspection_options(run: Run) -> Data:
     """Returns the options of etcd_host_info that read the state of the member, its timers and its history."""
     options = run.options
     desired = run.desired
     return {
-        **change.member_data(run),
+        **change.member_data_options(run),
         "client_urls": options["client_urls"],
         "service": options["service"],
         "supervisor": desired["supervisor"] if desired["is_foreign"] else None,
         "program": desired["binary"],
         "expiry_files": desired["certificate_files"],
         "expires_within_days": options["renew_before_days"],
-        **jobs.inspection(run),
+        **jobs.inspection_options(run),
         "files": files.auxiliary_files(run),
         "directories": files.auxiliary_directories(run),
         "read": desired["bundle_files"][:1],
@@ -53,12 +53,12 @@ def brief_inspection(run: Run) -> Data:
     }
 
 
-def inspection(run: Run) -> Call:
+def inspection_call(run: Run) -> Call:
     """Returns the call of etcd_host_info that also compares settings, files and certificates with the inventory."""
     options = run.options
     desired = run.desired
     args = {
-        **brief_inspection(run),
+        **brief_inspection_options(run),
         "system_user": options["system_user"],
         "system_group": options["system_group"],
         "packages": desired["packages"],
@@ -82,7 +82,7 @@ def with_own_trust(run: Run, result: Result) -> Result:
     if not signing.lacks_keys(run):
         return result
     observed = t.cast(Observed, result)
-    return dict(signing.with_trust(observed, signing.own_bundles(run, observed)))
+    return dict(signing.with_trust(observed, signing.installed_bundles(run, observed)))
 
 
 def _run_inspection(step: Step, call: Call) -> Result:
@@ -90,27 +90,31 @@ def _run_inspection(step: Step, call: Call) -> Result:
     if _leases.hosts():
         lease.take(step)
     if step.run.operation.diagnoses:
-        return with_evidence(step, call)
+        return inspect_with_evidence(step, call)
     return step.call(call)
 
 
 @writes(EACH_HOST)
 def inspect(step: Step) -> Result:
     """Returns the complete state of the host, including how its settings and certificates differ from the inventory."""
-    return with_own_trust(step.run, _run_inspection(step, inspection(step.run)))
+    return with_own_trust(step.run, _run_inspection(step, inspection_call(step.run)))
 
 
 @writes(EACH_HOST)
 def inspect_briefly(step: Step) -> Result:
     """Returns the basic state of the host's member, for the playbooks that must work during an outage."""
-    return _run_inspection(step, Call("etcd_host_info", brief_inspection(step.run)))
+    return _run_inspection(step, Call("etcd_host_info", brief_inspection_options(step.run)))
 
 
 @writes(EACH_HOST)
 def inspect_installation(step: Step) -> Result:
     """Returns the state of the host's member and files. Does not check the certificates, which would need the CAs."""
     run = step.run
-    args = {**brief_inspection(run), "settings_file": run.desired["settings_file"], "files": files.inspected_files(run)}
+    args = {
+        **brief_inspection_options(run),
+        "settings_file": run.desired["settings_file"],
+        "files": files.inspected_files(run),
+    }
     return _run_inspection(step, Call("etcd_host_info", args))
 
 
@@ -126,7 +130,7 @@ def inspect_again(step: Step) -> Result:
 @reads(EACH_HOST)
 def require_tls(step: Step) -> Result:
     """Refuses a certificate rotation or a TLS migration that the TLS variables do not allow."""
-    step.require(cluster_checks.tls_options(step.run))
+    step.require(cluster_checks.check_tls_options(step.run))
     return {}
 
 
@@ -147,7 +151,7 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     if step.run.desired["manages_tls"] and step.run.of(first_host(step.run)).desired["manages_tls"]:
         checked["certificates"] = _plan_certificates(step)
     if step.run.operation.deploys:
-        checked["encryption"] = protections.due_state(step.run)
+        checked["encryption"] = protections.due_marker_state(step.run)
     run = step.run.updated(checked=checked)
     # A rotation may repair certificates before it can plan.
     if backs_up_before_rotation(run) and run.host == first_host(run):
@@ -155,11 +159,11 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     if run.desired["manages_certificates"]:
         step.calls(*job_checks(run))
     step.require(cluster_checks.preflight(run, lambda: settings_problems(run)))
-    if run.operation.deploys and signing.keyless(run) and run.host == first_host(run):
+    if run.operation.deploys and signing.keyless_state(run) and run.host == first_host(run):
         step.warn(signing.signing_note(run))
     checked["dropped_hardening"] = dropped_hardening(run)
     if run.operation.reconciles:
-        return {**checked, "differences": host_differences(run, identity.read)}
+        return {**checked, "differences": host_differences(run, identity.parse_chain)}
     return checked
 
 
@@ -168,7 +172,7 @@ def _identify_cluster(step: Step) -> None:
     first = step.run.of(first_host(step.run))
     problems = list(host_problems(first))
     if first.desired["manages_tls"]:
-        problems += ca_problems(first, identity.read)
+        problems += ca_problems(first, identity.parse_chain)
     if first is step.run:
         identity.require(step, problems)
     elif isinstance(verify(first, problems), Refusal):
@@ -200,7 +204,7 @@ def _plan_certificates(step: Step) -> Result:
 def resume(step: Step) -> Result:
     """Finishes or rolls back a change of this host's files that an earlier run has left unfinished."""
     step.when(pending.needs_resuming(step.run), "a change was interrupted on this host")
-    return step.call(change.call(step, "absent"))
+    return step.call(change.change_call(step, "absent"))
 
 
 @reads(EACH_HOST)
@@ -220,7 +224,7 @@ def select_address(step: Step) -> Result:
     return step.call(Call("role_options", {**args, "check_mode": run.check_mode}))
 
 
-def with_evidence(step: Step, call: Call) -> Result:
+def inspect_with_evidence(step: Step, call: Call) -> Result:
     """Runs a call of etcd_host_info so that it also collects the evidence for a diagnosis.
 
     In the result, `requested` has the controller's time before and after the call.

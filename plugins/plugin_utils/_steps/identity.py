@@ -12,7 +12,7 @@ from ...module_utils._core.records.hosts import HistoryRecord
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.identity import host_history, identity
 from ...module_utils._core.role.identity.identity_report import context_of
-from ...module_utils._core.role.report.resolution import concerns_in, unresolved
+from ...module_utils._core.role.report.resolution import concerns_in, unresolved_findings
 from ...module_utils._core.role.run import cluster_checks
 from ...module_utils._core.role.run.operations import Guard
 from ...module_utils._core.role.run.state import Run
@@ -22,11 +22,11 @@ from ...module_utils._module.etcd_certificate_plan import read_chain
 from ...module_utils._operations.host.history import HISTORY
 from .._action import Result
 from .._scope import QUERY_HOST, reads
-from .._step import Call, End, Step, tolerated
+from .._step import Call, End, Step, without_failure
 from . import protections
 
 
-def read(host: str, file: str, text: str) -> Chain:
+def parse_chain(host: str, file: str, text: str) -> Chain:
     """Returns the certificates in the text of a host's file, or none if the file is damaged."""
     try:
         return read_chain(host, file, text)
@@ -60,7 +60,7 @@ def query(step: Step, call: Call) -> Result:
     require(step, identity.response_problems(step.run, result))
     if call.required and result.get("failed"):
         raise End(result)
-    return tolerated(result)
+    return without_failure(result)
 
 
 @reads(QUERY_HOST)
@@ -73,7 +73,7 @@ def verify(step: Step, queries: bool = True) -> Result:
     # An operation that is exempt from all guards only reports, and warnings would repeat its report.
     if run.operation.exempt == ~Guard.NONE and run.hosts:
         return {}
-    step.require(cluster_checks.reachable_hosts(run))
+    step.require(cluster_checks.check_reachable_hosts(run))
     require(step, identity.host_problems(run))
     reviewed = {}
     if run.operation.acts_without_plan:
@@ -82,7 +82,7 @@ def verify(step: Step, queries: bool = True) -> Result:
     if not queries or run.desired["backup"]["src"]:
         return reviewed
     status = query(step, step.etcd("etcd_cluster_info", expires_within_days=0)._replace(required=False))
-    for finding in unresolved(run, status, concerns_in(status)):
+    for finding in unresolved_findings(run, status, concerns_in(status)):
         step.warn(finding.text(context_of(run)))
     return {**status, **reviewed}
 

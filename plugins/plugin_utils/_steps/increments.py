@@ -19,7 +19,7 @@ from . import snapshot_files
 from .change import data_paths
 
 
-def collected(step: Step) -> Bundle | None:
+def collect_bundle(step: Step) -> Bundle | None:
     """Verifies and bundles the archived WAL increments on the machine that has the backup.
 
     Returns None if there are none, or if they cannot be read there.
@@ -28,7 +28,7 @@ def collected(step: Step) -> Bundle | None:
     if not run.source.get("has_increments"):
         return None
     if run.source["host"] and not snapshot_files.path_on(run, run.source["host"]):
-        refusal = replay.needs_controller(run)
+        refusal = replay.needs_controller_refusal(run)
         if run.options["restore_until"]:
             step.refuse(refusal)
         step.warn(warning_text(refusal))
@@ -71,10 +71,10 @@ def _collect_on_host(step: Step) -> Bundle:
     result = _stage_on_host(
         step, host, state="collected", request={**request._asdict(), "wanted": request.wanted._asdict()}
     )
-    return {"archive": result["archive"], "file": "", "copies": [snapshot_files.kept(step, host, result)]}
+    return {"archive": result["archive"], "file": "", "copies": [snapshot_files.track_staged_file(step, host, result)]}
 
 
-def archived_on(step: Step, bundle: Bundle | None, host: str) -> Result | None:
+def provide_bundle(step: Step, bundle: Bundle | None, host: str) -> Result | None:
     """Gives the host a copy of the bundle unless it has one.
 
     Returns the option `archived` of member_replay, which is None without increments.
@@ -90,9 +90,9 @@ def archived_on(step: Step, bundle: Bundle | None, host: str) -> Result | None:
 def _send_bundle(step: Step, bundle: Bundle, host: str) -> HostFile:
     """Copies the bundle to a host through the controller. Returns the new copy, and records it in the bundle."""
     if not bundle["file"]:
-        bundle["file"] = snapshot_files.fetched(step, bundle["copies"][0])
+        bundle["file"] = snapshot_files.fetch_file(step, bundle["copies"][0])
     result = _stage_on_host(step, host, state="received", src=bundle["file"], sha256=bundle["archive"]["sha256"])
-    copy = snapshot_files.kept(step, host, result)
+    copy = snapshot_files.track_staged_file(step, host, result)
     bundle["copies"].append(copy)
     return copy
 

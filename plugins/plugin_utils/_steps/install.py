@@ -11,7 +11,7 @@ from ...module_utils._core.role.install import installation
 from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.group import lacks_binaries
 from ...module_utils._core.role.run.host_prerequisites import (
-    broken_package,
+    check_packaged_binary,
     download_failure,
     host_preflight,
     missing_binary,
@@ -33,7 +33,7 @@ def download(step: Step) -> Result:
     is_needed = any(map(pending.needs_download, run.everywhere)) if run.desired["version"] else lacks_binaries(run)
     releases = []
     if is_needed and not run.check_mode:
-        releases = installation.releases(run)
+        releases = installation.release_downloads(run)
     step.when(releases, "a host needs an official release")
     archives = [{**step.call(Call("release_archive", release)), "release": release} for release in releases]
     return {"archives": archives}
@@ -42,7 +42,7 @@ def download(step: Step) -> Result:
 def _unpack_archive(step: Step, **extra_args: object) -> list[str]:
     """Unpacks the downloaded release on the host with member_binaries, and returns the list of its binaries."""
     desired = step.run.desired
-    archive = installation.archive(step.run)
+    archive = installation.host_archive(step.run)
     args = {"archive": archive["path"], "checksum": archive["checksum"], "staging_dir": desired["staging_dir"]}
     result = step.call(Call("member_binaries", {**args, "version": desired["archive_version"] or None, **extra_args}))
     return list(result["binaries"])
@@ -97,11 +97,11 @@ def host(step: Step, with_directories: bool = True) -> Result:
     else:
         host_files = account_calls[0].args if account_calls else None
         _unpack_archive(step, dest=run.options["program_dir"], host_files=host_files)
-    observed = hosts.with_own_trust(run, step.call(hosts.inspection(run)))
+    observed = hosts.with_own_trust(run, step.call(hosts.inspection_call(run)))
     # The version is known only now. A refusal still comes before any membership change.
     installed = run.updated(observed=observed)
     if source == "package":
-        step.require(broken_package(installed))
+        step.require(check_packaged_binary(installed))
     step.require(host_preflight(installed, lambda: hosts.settings_problems(installed)))
     return observed
 

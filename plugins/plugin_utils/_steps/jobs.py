@@ -10,7 +10,7 @@ from ...module_utils._core.records.desired import JobData
 from ...module_utils._core.refusals.failure import JOB_FAILED, Failure
 from ...module_utils._core.role.clients.root_password import PASSWORD_ERRORS
 from ...module_utils._core.role.install import jobs
-from ...module_utils._core.role.install.job_configs import textfile
+from ...module_utils._core.role.install.job_configs import textfile_path
 from ...module_utils._core.role.run.conditions import has_unverified_login
 from ...module_utils._core.role.run.pending import changes_version
 from ...module_utils._core.role.run.state import Run
@@ -20,7 +20,7 @@ from .._scope import EACH_HOST, writes
 from .._step import Call, End, Step
 
 
-def checks(run: Run) -> list[Call]:
+def check_calls(run: Run) -> list[Call]:
     """Returns the calls that check whether the host accepts the schedules and recipients of the jobs to install."""
     due = jobs.to_install(run)
     options = run.options
@@ -57,8 +57,8 @@ def install(step: Step) -> Result:
     if has_unverified_login(run):
         verify_login(step)
     # A deployment has made these checks before its first change.
-    remaining_checks = checks(run) if run.desired["is_foreign"] else []
-    with_moved_textfile = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile(run))]
+    remaining_checks = check_calls(run) if run.desired["is_foreign"] else []
+    with_moved_textfile = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile_path(run))]
     removals = [removal_call(run, job) for job in with_moved_textfile]
     installations = [_job_files_call(run, job) for job in due]
     step.calls(*remaining_checks, *removals, *installations)
@@ -135,7 +135,7 @@ def _run_job(step: Step, job: JobData) -> str:
 
 
 def removal_call(run: Run, job: JobData) -> Call:
-    return Call("host_cleanup", jobs.removal(run, job))
+    return Call("host_cleanup", jobs.removal_options(run, job))
 
 
 @writes(EACH_HOST)

@@ -10,7 +10,7 @@ from ...module_utils._core.diagnosis.observation import Observation
 from ...module_utils._core.health.space import rooms_of
 from ...module_utils._core.output.status_text import status_text
 from ...module_utils._core.records.hosts import Disk
-from ...module_utils._core.role.report.resolution import unresolved
+from ...module_utils._core.role.report.resolution import unresolved_findings
 from .. import _leases
 from .._action import Result
 from .._scope import EACH_HOST, LEASED_HOST, QUERY_HOST, reads, writes
@@ -23,7 +23,7 @@ def show_sizes(step: Step) -> Result:
     """Shows the members with their database sizes, and the findings that this run will not resolve."""
     status = step.call(step.etcd("etcd_cluster_info", expires_within_days=0))
     observed = Observation(status)
-    return step.show(status_text(observed, unresolved(step.run, status, diagnose(observed).findings)))
+    return step.show(status_text(observed, unresolved_findings(step.run, status, diagnose(observed).findings)))
 
 
 def _remove_leftovers_call(step: Step) -> Call:

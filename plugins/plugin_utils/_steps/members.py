@@ -16,11 +16,11 @@ from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.group import other_host, query_host
 from ...module_utils._core.role.run.sequence import is_last_membership_change
 from ...module_utils._core.role.run.state import Run
-from ...module_utils._core.state.versions import same_release
+from ...module_utils._core.state.versions import is_same_release
 from .._action import Result
 from .._progress import INTERVAL_SECONDS, report
 from .._scope import EACH_HOST, MOVE_HOST, MOVE_OTHER_HOST, MOVE_QUERY_HOST, writes
-from .._step import Call, End, Step, tolerated
+from .._step import Call, End, Step, without_failure
 from . import change, discard, lease, packages
 
 _REACH_SECONDS = 10
@@ -33,12 +33,12 @@ def waiting_call(step: Step, module: str, **args: t.Any) -> Call:
     return step.etcd(module, **{"accept": options["accept"], "wait_timeout": options["wait_timeout"], **args})
 
 
-def gate(step: Step, state: str, name: str | None = None, **args: t.Any) -> Call:
+def gate_call(step: Step, state: str, name: str | None = None, **args: t.Any) -> Call:
     """Returns the call that waits until the member `name`, or else every member, is in `state`."""
     return step.etcd("etcd_gate", state=state, name=name, wait_timeout=step.run.options["wait_timeout"], **args)
 
 
-def service(run: Run, state: str, **args: t.Any) -> Call:
+def service_call(run: Run, state: str, **args: t.Any) -> Call:
     """Returns the call that brings the member's unit or static pod to `state`."""
     options = run.options
     shared = {
@@ -54,7 +54,7 @@ def stop_calls(run: Run, **args: t.Any) -> list[Call]:
     if not run.observed["service"]["known"]:
         return []
     state = "disabled" if run.operation.removes_member else "stopped"
-    return [service(run, state, **args)]
+    return [service_call(run, state, **args)]
 
 
 def _start_call(step: Step, restart: str, **args: t.Any) -> Call:
@@ -63,9 +63,9 @@ def _start_call(step: Step, restart: str, **args: t.Any) -> Call:
     The call does not wait until the member is ready: that needs quorum, and Ansible may not start all hosts at once.
     """
     if step.run.desired["is_foreign"]:
-        return service(step.run, "started")
+        return service_call(step.run, "started")
     listen_urls = step.run.options["listen_peer_urls"]
-    return change.call(step, "started", restart=restart, listen_urls=listen_urls, **args)
+    return change.change_call(step, "started", restart=restart, listen_urls=listen_urls, **args)
 
 
 @writes(EACH_HOST)
@@ -138,11 +138,11 @@ def await_started(step: Step) -> Result:
     run = step.run
     calls = _reachability_calls(step)
     if step.host == query_host(run) and run.move["action"] != "start_existing":
-        calls.append(gate(step, "running"))
+        calls.append(gate_call(step, "running"))
     elif step.host == query_host(run):
         # A learner to promote, or a member with new peer URLs, is awaited by its later move.
         later = [move["member"]["name"] for move in run.plan["sequence"]]
-        calls += [gate(step, "started", name) for name in run.plan["start"] if name not in later]
+        calls += [gate_call(step, "started", name) for name in run.plan["start"] if name not in later]
     step.when(calls, "this host checks a member that was started, or queries the cluster")
     return step.calls(*calls)[-1]
 
@@ -189,7 +189,7 @@ def _restart_call(step: Step, change_record: str | None) -> Call:
 def _verify_running_version(step: Step, version: str | None) -> None:
     """Fails unless `version`, which the restarted member reports, is the target of the upgrade or downgrade."""
     run = step.run
-    if same_release(version or "", run.desired["version"]):
+    if is_same_release(version or "", run.desired["version"]):
         return
     message = (
         f"{run.move['name']} runs etcd {version} after its restart, although {run.desired['binary']} is etcd "
@@ -208,7 +208,7 @@ def _take_raft_snapshot(step: Step, restart_call: Call) -> Result:
     snapshot = run.move["snapshot"]
     # The unit deletes this file when the member is ready, so the setting applies to one start even after a kill.
     setting = first_start_file(run, {"ETCD_SNAPSHOT_COUNT": snapshot["snapshot_count"]})
-    inspect_call = Call("etcd_host_info", {**change.member_data(run), "raft_files": True}, required=False)
+    inspect_call = Call("etcd_host_info", {**change.member_data_options(run), "raft_files": True}, required=False)
     _written, result, inspection = step.calls(Call("etcd_host_files", {"files": [setting]}), restart_call, inspect_call)
     for _attempt in range(_SNAPSHOT_RETRIES):
         if "host" in inspection and inspection["host"]["raft_files"]["snapshot_index"] >= snapshot["entry"]:
@@ -232,7 +232,7 @@ def enable_downgrade(step: Step) -> Result:
 
 def _rejoin_call(run: Run, state: str, **args: t.Any) -> Call:
     """Returns the call of member_service for one stage in rebuilding a member that another tool manages."""
-    return service(run, state, **change.data_paths(run), user=run.options["system_user"], **args)
+    return service_call(run, state, **change.data_paths(run), user=run.options["system_user"], **args)
 
 
 @writes(MOVE_HOST)
@@ -318,7 +318,7 @@ def learner_progress(position: Result) -> str:
 @writes(MOVE_HOST)
 def stop(step: Step) -> Result:
     """Stops a member once the cluster can spare it. Precedes a removal if that costs no more fault tolerance."""
-    step.calls(gate(step, "stoppable", step.run.member_name), *stop_calls(step.run))
+    step.calls(gate_call(step, "stoppable", step.run.member_name), *stop_calls(step.run))
     return {}
 
 
@@ -353,7 +353,7 @@ def update_peer_urls(step: Step) -> Result:
     # If the restarted member is unreachable at its new URLs, the next task rolls it back.
     if result.get("failed") and not (move["is_restarted"] and is_unreachable):
         raise End(result)
-    return tolerated(result)
+    return without_failure(result)
 
 
 @writes(MOVE_HOST)
@@ -363,6 +363,6 @@ def commit_peer_urls(step: Step) -> Result:
     update = step.run.update
     step.when(move["is_restarted"], "the member was restarted with its new peer URLs")
     if "refusal" in update:
-        return step.call(change.call(step, "rolled_back", cause=update["msg"].strip(".")))
+        return step.call(change.change_call(step, "rolled_back", cause=update["msg"].strip(".")))
     # Once the cluster has the new peer URLs, the previous files must not be restored.
-    return step.calls(gate(step, "running", move["name"]), change.call(step, "committed"))[-1]
+    return step.calls(gate_call(step, "running", move["name"]), change.change_call(step, "committed"))[-1]

@@ -9,7 +9,7 @@ from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.existing.neighbors import package_unit
 from ...module_utils._core.role.install.installation import hold_command
-from ...module_utils._core.role.run.host_prerequisites import binary_version, disk_space, download_failure
+from ...module_utils._core.role.run.host_prerequisites import check_binary_version, check_disk_space, download_failure
 from .._step import Call, Step
 from . import change
 
@@ -84,8 +84,8 @@ def install(step: Step) -> None:
 
 def _version_problems(step: Step, binary: str) -> list[Refusal]:
     """Returns a refusal if the binary on the host is not the requested etcd version, or else an empty list."""
-    inspection = step.call(Call("etcd_host_info", {**change.member_data(step.run), "program": binary}))
-    return list(binary_version(step.run, binary, inspection["version"]))
+    inspection = step.call(Call("etcd_host_info", {**change.member_data_options(step.run), "program": binary}))
+    return list(check_binary_version(step.run, binary, inspection["version"]))
 
 
 def check_binary(step: Step, binary: str) -> None:
@@ -134,7 +134,7 @@ def _unpack(step: Step) -> list[str]:
     sizes = step.query(*find_packages, "-exec", "dpkg-deb", "--field", "{}", "Installed-Size", ";")["stdout_lines"]
     # A running member may write to the same disk, and would fail if it filled up. dpkg-deb reports KiB.
     needed = sum(1024 * int(line) for line in sizes if line)
-    step.require(disk_space(step.run, directory, needed, step.free_bytes(directory)))
+    step.require(check_disk_space(step.run, directory, needed, step.free_bytes(directory)))
     # find succeeds even if dpkg-deb fails, so it prints the packages that failed.
     failed = step.command(*find_packages, "!", "-exec", "dpkg-deb", "--extract", "{}", target, ";", "-print")
     if failed["stdout"]:

@@ -12,12 +12,12 @@ from ...module_utils._core.records.disposal import Disposal
 from ...module_utils._core.records.steps import Planned
 from ...module_utils._core.refusals.refusal import WOULD_REPLACE_DATA, Refusal
 from ...module_utils._core.role.clients.clients import client_accounts, unreachable_clients
-from ...module_utils._core.role.clients.root_password import needs_all_timers
+from ...module_utils._core.role.clients.root_password import limited_password_change_refusal
 from ...module_utils._core.role.data import disposal, former_hosts, quota, restoration, revision
 from ...module_utils._core.role.protection.encryption import backs_up_before_moves
 from ...module_utils._core.role.report import differences
 from ...module_utils._core.role.run import conditions
-from ...module_utils._core.role.run.cluster_checks import plan_scope, silent_members, unfinished_plan
+from ...module_utils._core.role.run.cluster_checks import check_plan_scope, unfinished_plan, verify_members_respond
 from ...module_utils._core.role.run.pending import has_quorum
 from ...module_utils._core.role.run.requests import plan_request
 from ...module_utils._core.role.run.state import Run
@@ -37,27 +37,27 @@ from .change import handshakes_call
 _CUT_OFF = {"is_cut_off": True, "needs_review": False, "needs_completion": False}
 
 
-def token(run: Run) -> str:
+def cluster_token(run: Run) -> str:
     """Returns the initial cluster token of the cluster that the run restores, or "" if it restores none."""
     if not run.operation.restores:
         return ""
     return restore_token(run.options["name"], run.options["restore_again"], run.hosts, run.snapshot["snapshot"])
 
 
-def restored_id(run: Run) -> str:
+def restored_cluster_id(run: Run) -> str:
     """Returns the ID that the cluster will have after the restore."""
     members = {host["name"]: normalise(host["peer_urls"]) for host in run.hosts}
-    return hex_id(restored_cluster(members, token(run), run.snapshot["snapshot"]["sha256"]).cluster_id)
+    return hex_id(restored_cluster(members, cluster_token(run), run.snapshot["snapshot"]["sha256"]).cluster_id)
 
 
 def initial_revision(run: Run, planned: Disposal) -> int:
     """Returns the revision at which the restored cluster starts."""
-    return revision.initial_revision(planned, run.snapshot["snapshot"]["revision"], restored_id(run), BUMP)
+    return revision.initial_revision(planned, run.snapshot["snapshot"]["revision"], restored_cluster_id(run), BUMP)
 
 
 def initial_raft_index(run: Run, planned: Disposal) -> int:
     """Returns the Raft index at which the restored cluster starts."""
-    return revision.initial_raft_index(planned, initial_revision(run, planned), restored_id(run))
+    return revision.initial_raft_index(planned, initial_revision(run, planned), restored_cluster_id(run))
 
 
 def _plan_data_losses(step: Step, run: Run) -> Result:
@@ -65,13 +65,13 @@ def _plan_data_losses(step: Step, run: Run) -> Result:
     hosts = disposal.affected_hosts(run)
     restores = run.plan["restore"]
     responds = bool(run.plan["cluster_id"])
-    new_cluster_id = restored_id(run) if restores else ""
+    new_cluster_id = restored_cluster_id(run) if restores else ""
     planned = discard.assess(step, hosts, responds, new_cluster_id)
     text = disposal.plan_text(planned) + former_hosts.plan_text(run)
     if restores:
         planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))
         text += revision.plan_text(planned, initial_revision(run, planned)) + restoration.access_text(run)
-        text += restore_plan.comparison(step, {host: planned["found"][host] for host in planned["fates"]})
+        text += restore_plan.compare_with_snapshot(step, {host: planned["found"][host] for host in planned["fates"]})
     step.extend_plan(text)
     return {"disposal": planned, "text": run.plan["text"] + text}
 
@@ -80,14 +80,14 @@ def _request_plan(step: Step) -> Result:
     """Returns the plan from etcd_cluster_plan. For a restore, also checks the snapshot."""
     run = step.run
     options = run.options
-    args = {"restore_token": token(run), "accept": options["accept"], "wait_timeout": options["wait_timeout"]}
+    args = {"restore_token": cluster_token(run), "accept": options["accept"], "wait_timeout": options["wait_timeout"]}
     try:
         plan = identity.query(step, step.etcd("etcd_cluster_plan", **plan_request(run), **args))
     except End as end:
         # The user needs a comparison with the snapshot to decide whether to replace the data.
         if (end.result.get("refusal") or {}).get("code") == WOULD_REPLACE_DATA and run.operation.restores:
-            stored_data = {host: discard.read(step, host) for host in run.reachable}
-            end.result["text"] = restore_plan.comparison(step, stored_data)
+            stored_data = {host: discard.read_stored_data(step, host) for host in run.reachable}
+            end.result["text"] = restore_plan.compare_with_snapshot(step, stored_data)
             step.show(end.result["text"])
         raise
     if plan["restore"]:
@@ -99,7 +99,7 @@ def _check_snapshot(step: Step) -> None:
     """Refuses a snapshot that gives a cluster without a known root password, or without room for a write."""
     run = step.run
     verdicts: list[Refusal | bool | None] = [restoration.replaces_password(run)]
-    if not quota.may_exceed(run, restored_id(run)):
+    if not quota.may_exceed(run, restored_cluster_id(run)):
         verdicts.append(quota.check_snapshot(run))
     refusals = [verdict for verdict in verdicts if isinstance(verdict, Refusal)]
     if refusals:
@@ -166,13 +166,13 @@ def check(step: Step) -> Result:
 
 def _check_plan(step: Step, run: Run) -> None:
     """Refuses a plan that exceeds the playbook's purpose or --limit, or that would lock out clients."""
-    step.require([*former_hosts.check_former(run), *plan_scope(run)])
-    step.verify(silent_members(run))
+    step.require([*former_hosts.check_former(run), *check_plan_scope(run)])
+    step.verify(verify_members_respond(run))
     # Detects a lockout before any change. A cluster that does not respond is new, or is checked once it has started.
-    if conditions.authenticates(run) and has_quorum(run.plan):
-        result = step.call(clients.authentication(step))
+    if conditions.ensures_authentication(run) and has_quorum(run.plan):
+        result = step.call(clients.authentication_call(step))
         if result["password_changed"] and run.excluded:
-            step.require([needs_all_timers()])
+            step.require([limited_password_change_refusal()])
         if result["changed"] and run.excluded:
             step.require([needs_all_hosts("authentication is enabled on all members at once")])
 
@@ -197,14 +197,14 @@ def show_other_changes(step: Step) -> Result:
     run = step.run
     plan = run.maybe_plan
     access = _access_changes(step)
-    changes = [*differences.on_hosts(run), *(("", difference) for difference in access["differences"])]
+    changes = [*differences.differences_on_hosts(run), *(("", difference) for difference in access["differences"])]
     unknown = []
     if access["unknown"]:
         unknown.append(f"authentication and users: {access['unknown']}")
     if plan and plan["plans_clients"]:
         changes += differences.client_differences(run)
         unknown += [f"the client {label}, which cannot be reached" for label in unreachable_clients(run)]
-    lines = differences.listed(changes)
+    lines = differences.difference_lines(changes)
     step.changed = bool(lines)
     return {**step.show(differences.closing_text(run, lines, unknown)), "changes": lines}
 
@@ -223,7 +223,7 @@ def _access_changes(step: Step) -> Result:
     # The checks of the plan have run the same modules.
     may_differ = plan["changed"] or (run.client_plan and run.client_plan["changed"])
     if may_differ:
-        return drift.access(step)
+        return drift.access_differences(step)
     return {"differences": [], "unknown": ""}
 
 

@@ -20,7 +20,7 @@ from .._step import Call, Step
 
 def require_recipients(step: Step, run: Run) -> None:
     """Ends the run if the variables of `run` have lost the recipients of an encrypting cluster."""
-    for refusal in encryption.check_recipients_kept(run, catalog.listing):
+    for refusal in encryption.check_recipients_kept(run, catalog.build_listing):
         step.discard_changes()
         step.refuse(refusal)
 
@@ -39,7 +39,7 @@ def review(step: Step, stores_backup: bool = False, leaving: t.Container[str] = 
     """
     if stores_backup:
         require_recipients(step, step.run)
-    removed = removals.removed_protections(step.run, catalog.listing, stores_backup, leaving)
+    removed = removals.removed_protections(step.run, catalog.build_listing, stores_backup, leaving)
     text = removals.removals_text(removed)
     if step.has_plan:
         step.extend_plan(text)
@@ -58,9 +58,9 @@ def review_without_plan(step: Step) -> Result:
     return review(step, stores_backup=run.operation.only_backs_up and not run.desired["backup"]["src"])
 
 
-def due_state(run: Run) -> str:
+def due_marker_state(run: Run) -> str:
     """Returns the state to write to this host's encryption marker, or ABSENT if there is nothing to write."""
-    return encryption.due_state(run, catalog.listing)
+    return encryption.due_state(run, catalog.build_listing)
 
 
 def marker_calls(run: Run, state: str) -> list[Call]:
@@ -76,7 +76,7 @@ def record_encryption(step: Step) -> Result:
     run = step.run
     only_rehearses = run.desired["backup"]["src"] and not jobs.is_applied(run, BACKUP)
     step.when(run.maybe_observed and not only_rehearses, "this host is reachable, and the run stores a backup")
-    calls = marker_calls(run, due_state(run))
+    calls = marker_calls(run, due_marker_state(run))
     step.when(calls, "encryption begins or ends")
     # A backup must also work without root, and on a full or read-only disk.
     result = step.call(calls[0]._replace(required=False))

@@ -18,7 +18,7 @@ from .._scope import CONTROLLER, reads
 from .._step import Call, Step
 
 
-def require(step: Step, errors: t.Mapping[str, str]) -> None:
+def require_reachable(step: Step, errors: t.Mapping[str, str]) -> None:
     """Refuses the run, and lists the user's choices, if `errors` has the connection error of any host."""
     if errors:
         step.refuse(reachability.host_unreachable(step.run, errors, _query_members(step)))
@@ -57,7 +57,7 @@ def _connection_error(step: Step, host: str) -> str | None:
 @reads(CONTROLLER)
 def require_any(step: Step, responding: list[str]) -> Result:
     """Refuses the run if no host has responded to a ping."""
-    step.require(reachability.all_unreachable(step.run, responding))
+    step.require(reachability.check_any_reachable(step.run, responding))
     return {}
 
 

@@ -12,11 +12,11 @@ from .._action import Result
 from .._scope import MOVE_HOST, writes
 from .._step import Call, Step
 from . import lease
-from .members import gate, service
+from .members import gate_call, service_call
 
 
 def _await_stoppable_call(step: Step) -> Call:
-    return gate(step, "stoppable", step.run.member_name, accept=step.run.options["accept"])
+    return gate_call(step, "stoppable", step.run.member_name, accept=step.run.options["accept"])
 
 
 @writes(MOVE_HOST)
@@ -34,7 +34,7 @@ def before(step: Step) -> Result:
     """Waits until the cluster can spare the member, and records the dependent units to start after the reboot."""
     calls = [_await_stoppable_call(step)]
     if has_dependents(step.run):
-        calls.append(service(step.run, "dependents_recorded"))
+        calls.append(service_call(step.run, "dependents_recorded"))
     return step.calls(*calls)[0]
 
 
@@ -46,10 +46,10 @@ def after(step: Step) -> Result:
     lease.renew(step, force=True)
     calls = []
     if run.desired["unit"] and not run.observed["service"]["enabled"]:
-        calls.append(service(run, "started"))
-    calls.append(gate(step, "running", run.member_name, stall_timeout=run.options["stall_timeout"]))
+        calls.append(service_call(run, "started"))
+    calls.append(gate_call(step, "running", run.member_name, stall_timeout=run.options["stall_timeout"]))
     if has_dependents(run):
-        calls.append(service(run, "dependents_started"))
+        calls.append(service_call(run, "dependents_started"))
     step.calls(*calls)
     for unit in running_units(run):
         # This joins the start at boot, and waits until the unit is ready.

@@ -28,7 +28,7 @@ from .change import data_paths
 from .restore import require_space
 
 
-def read_call(run: Run) -> Call:
+def read_data_dir_call(run: Run) -> Call:
     """Returns the call that reads the member's data directory, including all keys."""
     # All keys are read, because a member with one damaged page cannot return.
     return Call("etcd_data_dir_info", {**data_paths(run), "count_keys": True})
@@ -37,7 +37,7 @@ def read_call(run: Run) -> Call:
 @reads(EACH_HOST)
 def read_data_dir(step: Step) -> Result:
     """Returns the state of this host's data directory, from which the survivor is chosen."""
-    return step.call(read_call(step.run))
+    return step.call(read_data_dir_call(step.run))
 
 
 @reads(QUERY_HOST)
@@ -127,7 +127,7 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
         result["snapshot"]["path"] = _store_encrypted(run, file)
     # The members are stopped for the final one, so only the trial is read for the plan.
     if is_trial:
-        contents = restore_plan.contents(step, result["snapshot"], read_contents(file, file), file)
+        contents = restore_plan.describe_contents(step, result["snapshot"], read_contents(file, file), file)
     else:
         contents = run.snapshot_contents
     return {**contents, **result, "file": file}
@@ -155,4 +155,4 @@ def require_recovery_space(step: Step) -> Result:
 @writes(EACH_HOST)
 def stop_and_read(step: Step) -> Result:
     """Stops the member and reads its data directory again, since it may have received more entries meanwhile."""
-    return step.calls(*members.stop_calls(step.run), read_call(step.run))[-1]
+    return step.calls(*members.stop_calls(step.run), read_data_dir_call(step.run))[-1]

@@ -8,7 +8,7 @@ from __future__ import annotations
 from ...module_utils._core.role.data import disposal
 from ...module_utils._core.role.data.former_hosts import leaving_host
 from ...module_utils._core.role.data.removal import leaving_member
-from ...module_utils._core.role.run.cluster_checks import removed_member
+from ...module_utils._core.role.run.cluster_checks import check_member_removed
 from ...module_utils._core.role.run.state import Run
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
@@ -65,7 +65,7 @@ def remove(step: Step) -> Result:
     member = leaving_member(step.run)
     identity = {"name": member["name"] or None, "member_id": member["id"] or None}
     result = step.call(members.waiting_call(step, "etcd_member", state="absent", **identity))
-    step.require(removed_member(step.run, result["members"]))
+    step.require(check_member_removed(step.run, result["members"]))
     return result
 
 

@@ -48,8 +48,8 @@ def apply(step: Step) -> Result:
     if earlier_result:
         return earlier_result
     earlier_bundle = run.source.get("bundle")
-    bundle = earlier_bundle or increments.collected(step)
-    choice = replay.choose(run, bundle)
+    bundle = earlier_bundle or increments.collect_bundle(step)
+    choice = replay.choose_source(run, bundle)
     if isinstance(choice, Refusal):
         step.when(run.options["restore_until"], "a WAL continues the backup", keep=backup)
         step.refuse(choice)
@@ -81,7 +81,7 @@ def _result_of_earlier_restore(step: Step) -> Result | None:
             "file": "",
             "on_host": None,
         }
-        cluster_id = plan.restored_id(run.updated(snapshot=without_file))
+        cluster_id = plan.restored_cluster_id(run.updated(snapshot=without_file))
         if earlier_restores.is_finished(run, cluster_id):
             return without_file
         if earlier_restores.is_begun(run, cluster_id):
@@ -91,21 +91,19 @@ def _result_of_earlier_restore(step: Step) -> Result | None:
 
 def _find_replayed_snapshot(step: Step, sha256: str, cluster_id: str) -> Result:
     """Returns the replayed snapshot with which an interrupted restore has begun. Refuses if no host has it anymore."""
-    for host, path in earlier_restores.copies(step.run, sha256):
+    for host, path in earlier_restores.result_locations(step.run, sha256):
         file: HostFile = {"host": host, "path": path, "is_temporary": False}
-        description = restore_source.described_on_host(
-            step, file, step.run.snapshot["snapshot"]["path"], required=False
-        )
+        description = restore_source.describe_on_host(step, file, step.run.snapshot["snapshot"]["path"], required=False)
         if description and description["snapshot"]["sha256"] == sha256:
             return _replay_result(step.run, description, "")
-    return step.refuse(earlier_restores.result_lost(cluster_id))
+    return step.refuse(earlier_restores.lost_result_refusal(cluster_id))
 
 
 def _replay_wal(step: Step, choice: Choice, listing: str) -> Result:
     """Replays a WAL on a copy of the backup, and describes the new snapshot. `listing` is appended to its notes."""
     run = step.run
     used_wal, file = wal.replay(step, choice)
-    description = restore_source.described_on_host(step, file, run.snapshot["snapshot"]["path"])
+    description = restore_source.describe_on_host(step, file, run.snapshot["snapshot"]["path"])
     step.require(earlier_restores.check_unrecorded(run, used_wal, description["snapshot"]["revision"], BUMP))
     return _replay_result(run, description, replay.plan_text(run, choice, used_wal, is_applied=True) + listing)
 
@@ -114,7 +112,11 @@ def _replay_result(run: Run, replayed: Result, notes: str) -> Result:
     """Returns the step's result for a replayed snapshot, which keeps the time and the cluster ID of the backup."""
     backup = run.snapshot["snapshot"]
     taken_at = backup["taken_at"] or run.snapshot_contents["modified"]
-    origin = {"host": replayed["on_host"]["host"], "origin": replay.origin(run), "last_index": replayed["raft_index"]}
+    origin = {
+        "host": replayed["on_host"]["host"],
+        "origin": replay.replay_origin(run),
+        "last_index": replayed["raft_index"],
+    }
     return {
         **replayed,
         "snapshot": {**replayed["snapshot"], "cluster_id": backup["cluster_id"], "taken_at": taken_at},

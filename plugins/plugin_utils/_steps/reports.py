@@ -25,7 +25,7 @@ from ...module_utils._operations.host.atomic import flush
 from .._action import Result
 from .._play import is_in_lockstep
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
-from .._step import Call, Step, tolerated
+from .._step import Call, Step, without_failure
 from . import change, identity
 
 
@@ -36,7 +36,7 @@ def _cluster_info_call(step: Step, **args: object) -> Call:
 @reads(QUERY_HOST)
 def query(step: Step) -> Result:
     """Returns the cluster's status. Does not fail, because a later task reports any error."""
-    return tolerated(step.call(_cluster_info_call(step)))
+    return without_failure(step.call(_cluster_info_call(step)))
 
 
 @reads(QUERY_HOST)
@@ -50,9 +50,9 @@ def compare(step: Step) -> Result:
 def try_handshakes(step: Step) -> Result:
     """Tries the TLS connections from this host to the healthy members. Returns any error instead of failing."""
     run = step.run
-    handshakes = certificates.handshakes(run) if run.options["tls"] else []
+    handshakes = certificates.handshake_checks(run) if run.options["tls"] else []
     step.when(handshakes, "this host has a healthy member that uses TLS")
-    return tolerated(step.call(change.handshakes_call(run, handshakes)._replace(required=False)))
+    return without_failure(step.call(change.handshakes_call(run, handshakes)._replace(required=False)))
 
 
 @writes(CONTROLLER)
@@ -61,7 +61,7 @@ def write_monitoring_files(step: Step) -> Result:
     run = step.run
     directory = run.options["monitoring_dir"]
     name = run.options["name"]
-    step.require(cluster_checks.monitoring_targets(run, is_in_lockstep(step.task)))
+    step.require(cluster_checks.check_monitoring_targets(run, is_in_lockstep(step.task)))
     pending = [host for host in run.group if not run.latest_options(host)]
     if pending:
         return step.show(f"The files are not written until the role has also run on {', '.join(pending)}.")
@@ -93,7 +93,7 @@ def summarize(step: Step) -> Result:
     run = step.run
     if run.desired["read_only"]:
         data = summary(run, None, os.path.exists)
-        return {"summary": data, **step.show(summary_text(data)), **changes.reported(run)}
+        return {"summary": data, **step.show(summary_text(data)), **changes.history_after_summary(run)}
     state = known_state(run)
     if not (state and state.get("quorum")) and not run.operation.removes_cluster:
         status = step.call(_cluster_info_call(step))
@@ -102,7 +102,12 @@ def summarize(step: Step) -> Result:
             identity.warn_of_concerns(step, status)
     data = summary(run, state, os.path.exists)
     stats = {"data": {"etcd_clusters": {run.options["group"]: data}}, "per_host": False, "aggregate": True}
-    return {"summary": data, **step.show(summary_text(data)), **changes.reported(run), "ansible_stats": stats}
+    return {
+        "summary": data,
+        **step.show(summary_text(data)),
+        **changes.history_after_summary(run),
+        "ansible_stats": stats,
+    }
 
 
 def _query_with_hashes_if_safe(step: Step) -> Result:
@@ -126,4 +131,4 @@ def _query_with_hashes_if_safe(step: Step) -> Result:
 def _query_members(step: Step, with_hashes: bool) -> Result:
     desired = desired_members(step.run)
     args = {**query_options(step.run, step.host), "desired_members": desired, "hash": with_hashes}
-    return tolerated(step.call(Call("etcd_cluster_info", args, required=False)))
+    return without_failure(step.call(Call("etcd_cluster_info", args, required=False)))

@@ -26,7 +26,7 @@ from .._scope import CLIENT, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
 from . import drift, members, plan, replay
 from .change import data_paths
-from .snapshot_files import copy_call, limits
+from .snapshot_files import copy_call, snapshot_limits
 
 
 @writes(EACH_HOST)
@@ -50,7 +50,7 @@ def _stage_call(run: Run) -> Call:
         "snapshot": run.desired["snapshot_copy"],
         "name": run.member_name,
         "initial_cluster": {host["name"]: host["peer_urls"] for host in run.hosts},
-        "initial_cluster_token": plan.token(run),
+        "initial_cluster_token": plan.cluster_token(run),
         "release": run.observed["version"],
         "min_revision": plan.initial_revision(run, run.plan["disposal"]),
         "min_raft_index": plan.initial_raft_index(run, run.plan["disposal"]),
@@ -61,20 +61,20 @@ def _stage_call(run: Run) -> Call:
         "rehearse_with": run.desired["binary"],
         "replace": True,
     }
-    return Call("etcd_snapshot_restore", {**args, **data_paths(run), **limits(run)})
+    return Call("etcd_snapshot_restore", {**args, **data_paths(run), **snapshot_limits(run)})
 
 
 def _activation_call(run: Run, staged: Restored) -> Call:
     """Returns the call that replaces the member's data with the staged data, and marks the member as unfinished."""
     identity = {"member_id": f"0x{staged['member']['id']}", "cluster_id": f"0x{staged['cluster_id']}"}
     # The unit deletes the marker when the member is ready. Until then, a restore may finish an interrupted one.
-    return members.service(run, "restored", **identity, **data_paths(run), marker=run.desired["unfinished_marker"])
+    return members.service_call(run, "restored", **identity, **data_paths(run), marker=run.desired["unfinished_marker"])
 
 
 def require_space(step: Step, needed: int) -> None:
     """Refuses the run unless the disk of the data directory has `needed` bytes free."""
     directory = step.run.options["data_dir"]
-    step.require(host_prerequisites.disk_space(step.run, directory, needed, step.free_bytes(directory)))
+    step.require(host_prerequisites.check_disk_space(step.run, directory, needed, step.free_bytes(directory)))
 
 
 @writes(EACH_HOST)
@@ -137,7 +137,7 @@ def verify_access(step: Step) -> Result:
     step.verify(restoration.access_failure(run))
     is_enabled = run.plan["restore"] and run.activated["authentication"]
     if run.root_password and not is_enabled:
-        return drift.access(step)
+        return drift.access_differences(step)
     return {}
 
 
@@ -181,7 +181,7 @@ def verify(step: Step) -> Result:
     if run.staged_data["was_in_place"]:
         step.remove(run.desired["snapshot_copy"])
     directory = step.call(Call("etcd_data_dir_info", data_paths(run)))["directory"]
-    step.verify(host_prerequisites.restored_data(run, directory, run.activated))
+    step.verify(host_prerequisites.verify_restored_data(run, directory, run.activated))
     return {}
 
 

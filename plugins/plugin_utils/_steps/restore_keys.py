@@ -24,7 +24,7 @@ from . import increments, protections, snapshot_files, wal
 def list_deletions(step: Step) -> Result:
     """Shows and returns the deletions that the WAL records after the backup."""
     run = step.run
-    later_writes = _search_later_writes(step, replay.choose(run, increments.collected(step)))
+    later_writes = _search_later_writes(step, replay.choose_source(run, increments.collect_bundle(step)))
     if isinstance(later_writes, wal.Unusable):
         step.show(key_restore.WITHOUT_LIST)
         raise End(later_writes.result)
@@ -41,8 +41,8 @@ def plan(step: Step) -> Result:
     With etcd_cluster_restore_until, the keys come from a replay up to that point.
     """
     run = step.run
-    bundle = increments.collected(step)
-    choice = replay.choose(run, bundle)
+    bundle = increments.collect_bundle(step)
+    choice = replay.choose_source(run, bundle)
     source = run.snapshot_contents["on_host"]
     last_index = None
     later_writes = None
@@ -127,7 +127,7 @@ def _plan_writes(step: Step, source: HostFile | None, has_other_history: bool) -
         args.update(_select_on_controller(step, source))
     with step.on(host):
         result = step.call(step.etcd("member_keys", **args))
-    file = snapshot_files.kept(step, host, result)
+    file = snapshot_files.track_staged_file(step, host, result)
     return {"outcomes": result["outcomes"], "managers": result["managers"], "file": file}, result["owned"]
 
 
@@ -137,7 +137,7 @@ def _select_on_controller(step: Step, source: HostFile | None) -> Result:
     try:
         selected = snapshot_files.new_file()
         if source and source["is_temporary"]:
-            warnings, managers = select_keys(snapshot_files.fetched(step, source), patterns, selected)
+            warnings, managers = select_keys(snapshot_files.fetch_file(step, source), patterns, selected)
         else:
             with snapshot_files.on_controller(step) as backup:
                 warnings, managers = select_keys(backup, patterns, selected)

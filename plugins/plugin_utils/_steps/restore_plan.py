@@ -9,9 +9,9 @@ import time
 
 from ...module_utils._core.records.snapshots import ContentsData, HostFile
 from ...module_utils._core.role.data import restoration
-from ...module_utils._core.role.data.disposal import Found
+from ...module_utils._core.role.data.disposal import DataByHost
 from ...module_utils._operations.restore.contents import Contents
-from ...module_utils._operations.restore.root_password import find_match
+from ...module_utils._operations.restore.root_password import match_root_password
 from .._action import Result
 from .._step import Call, Step
 from .change import data_paths
@@ -21,7 +21,7 @@ def _time_text(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
-def contents(
+def describe_contents(
     step: Step, snapshot: Result, database: Contents, file: str, on_host: HostFile | None = None
 ) -> ContentsData:
     """Returns what the plan of a restore needs to know about a snapshot.
@@ -39,11 +39,11 @@ def contents(
         "database_size": database["database_size"],
         "key_count": database["key_count"],
         # The password is compared in this process, so that no task's result has its hash.
-        "root_login": find_match(root_hash, step.run.root_password, step.run.previous_root_password),
+        "root_login": match_root_password(root_hash, step.run.root_password, step.run.previous_root_password),
     }
 
 
-def comparison(step: Step, replaced: Found) -> str:
+def compare_with_snapshot(step: Step, replaced: DataByHost) -> str:
     """Returns the table that compares the snapshot with the newest of the data that it replaces."""
     host = restoration.newest_host(replaced)
     if not host:

@@ -14,9 +14,9 @@ from ...module_utils._core.role.data import restore_source
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._operations.archive.directory import has_increments
 from ...module_utils._operations.backup.age import is_encrypted
-from ...module_utils._operations.backup.catalog import is_replayed, listing
-from ...module_utils._operations.backup.encrypted import decrypted
-from ...module_utils._operations.backup.snapshot_input import open_snapshot, shown_as
+from ...module_utils._operations.backup.catalog import build_listing, is_replayed
+from ...module_utils._operations.backup.encrypted import decrypt_into
+from ...module_utils._operations.backup.snapshot_input import open_snapshot, refusals_naming
 from ...module_utils._operations.backup.snapshot_records import SUFFIX, record_warnings, snapshot_data
 from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.restore.contents import read_contents
@@ -26,10 +26,10 @@ from .._progress import progress
 from .._scope import CONTROLLER, reads
 from .._step import Call, Step
 from . import restore_plan, snapshot_files
-from .snapshot_files import limits
+from .snapshot_files import snapshot_limits
 
 
-def listed(step: Step, host: str, **args: object) -> Listing:
+def list_backups(step: Step, host: str, **args: object) -> Listing:
     return t.cast(Listing, step.call(Call("member_backups", {"state": "listed", **args}, host=host)))
 
 
@@ -43,18 +43,20 @@ def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
     is_local = os.path.lexists(path)
     if is_local and not is_replayed(path):
         return None
-    holders = restore_source.holders({member.host: listed(step, member.host, path=path) for member in hosts if path})
+    holders = restore_source.hosts_with_snapshot(
+        {member.host: list_backups(step, member.host, path=path) for member in hosts if path}
+    )
     # The controller may be the host that has saved the result of a replay.
     if is_local and all(file["is_replayed"] for _host, file in holders):
         return None
     if not holders:
         search = {"path": path or None, "count_keys": True}
         on_hosts = {
-            member.host: listed(step, member.host, directory=member.options["backup_host_dir"], **search)
+            member.host: list_backups(step, member.host, directory=member.options["backup_host_dir"], **search)
             for member in hosts
         }
-        on_controller = listing(run.options["backup_dir"], "", counts_keys=True)
-        step.refuse(restore_source.no_snapshot(run, on_controller, on_hosts))
+        on_controller = build_listing(run.options["backup_dir"], "", counts_keys=True)
+        step.refuse(restore_source.no_snapshot_refusal(run, on_controller, on_hosts))
     for warning in restore_source.choice_warnings(path, holders):
         step.warn(warning)
     return holders[0]
@@ -78,14 +80,14 @@ def verify(step: Step) -> Result:
     try:
         if located:
             on_host: HostFile = {"host": host, "path": path, "is_temporary": False}
-            description = described_on_host(step, on_host, path)
+            description = describe_on_host(step, on_host, path)
             if description:
                 return {**description, **origin}
             file = _fetch_with_record(step, on_host, host_file)
         if is_encrypted(file):
             origin["is_encrypted"] = True
-            with progress(lambda: f"Decrypting {path}"), shown_as(file, path):
-                file = decrypted(file, _plaintext.new_directory(), step.identity())
+            with progress(lambda: f"Decrypting {path}"), refusals_naming(file, path):
+                file = decrypt_into(file, _plaintext.new_directory(), step.identity())
         return {**_describe_on_controller(step, file, path), **origin}
     except OSError as error:
         raise path_error(path, error) from error
@@ -93,7 +95,7 @@ def verify(step: Step) -> Result:
 
 def _fetch_with_record(step: Step, on_host: HostFile, original: FoundFile) -> str:
     """Fetches a backup with its metadata record and modification time, and returns the copy's path. Raises OSError."""
-    file = snapshot_files.fetched(step, on_host)
+    file = snapshot_files.fetch_file(step, on_host)
     os.utime(file, (original["modified"], original["modified"]))
     if original["record"]:
         Path(file + SUFFIX).write_text(original["record"], "utf-8")
@@ -102,14 +104,19 @@ def _fetch_with_record(step: Step, on_host: HostFile, original: FoundFile) -> st
 
 def _describe_on_controller(step: Step, file: str, path: str) -> Result:
     """Verifies a snapshot file on the controller, and returns its description. Results and messages call it `path`."""
-    with progress(lambda: f"Verifying {path}"), shown_as(file, path), open_snapshot(file, **limits(step.run)) as plain:
+    with progress(lambda: f"Verifying {path}"), refusals_naming(file, path), open_snapshot(
+        file, **snapshot_limits(step.run)
+    ) as plain:
         for warning in record_warnings(plain):
             step.warn(warning.replace(file, path))
         snapshot = snapshot_data(plain._replace(path=path))
-        return {"snapshot": snapshot, **restore_plan.contents(step, snapshot, read_contents(file, plain.path), file)}
+        return {
+            "snapshot": snapshot,
+            **restore_plan.describe_contents(step, snapshot, read_contents(file, plain.path), file),
+        }
 
 
-def described_on_host(step: Step, file: HostFile, path: str, required: bool = True) -> Result:
+def describe_on_host(step: Step, file: HostFile, path: str, required: bool = True) -> Result:
     """Verifies a file on its host. The result calls it `path`, and is empty unless the file is a plain snapshot."""
     args = {"state": "described", "path": file["path"]}
     with step.secret():
@@ -117,4 +124,4 @@ def described_on_host(step: Step, file: HostFile, path: str, required: bool = Tr
     if not result.get("snapshot"):
         return {}
     snapshot = {**result["snapshot"], "path": path}
-    return {"snapshot": snapshot, **restore_plan.contents(step, snapshot, result["contents"], "", file)}
+    return {"snapshot": snapshot, **restore_plan.describe_contents(step, snapshot, result["contents"], "", file)}

@@ -22,7 +22,7 @@ from .._scope import CONTROLLER, reads
 from .._step import Call, Step
 
 
-def limits(run: Run) -> Result:
+def snapshot_limits(run: Run) -> Result:
     """Returns the options for reading a snapshot: its maximum size, and whether to skip the hash check."""
     return {"max_size": run.options["restore_max_size"], "skip_hash_check": run.options["restore_skip_hash_check"]}
 
@@ -40,7 +40,7 @@ def new_file() -> str:
     return os.path.join(_plaintext.new_directory(), "snapshot.db")
 
 
-def fetched(step: Step, on_host: HostFile) -> str:
+def fetch_file(step: Step, on_host: HostFile) -> str:
     """Copies a host's file to a temporary file on the controller, and returns that path. Raises OSError."""
     file = new_file()
     Path(file).touch(0o600)
@@ -49,7 +49,7 @@ def fetched(step: Step, on_host: HostFile) -> str:
     return file
 
 
-def kept(step: Step, host: str, result: Result) -> HostFile:
+def track_staged_file(step: Step, host: str, result: Result) -> HostFile:
     """Returns the file that a module has left with `keep_staged`, and notes it for deletion when the run ends."""
     try:
         _plaintext.note_host_file(host, result["staged"])
@@ -66,13 +66,13 @@ def on_controller(step: Step) -> t.Iterator[str]:
     snapshot = step.run.snapshot["snapshot"]
     try:
         if contents["on_host"]:
-            file = fetched(step, contents["on_host"])
+            file = fetch_file(step, contents["on_host"])
             require_unchanged(file, snapshot["sha256"], snapshot["path"])
             yield file
         elif is_plain(contents["file"]):
             yield contents["file"]
         else:
-            with open_snapshot(contents["file"], **limits(step.run)) as unpacked:
+            with open_snapshot(contents["file"], **snapshot_limits(step.run)) as unpacked:
                 yield unpacked.path
     except OSError as error:
         raise path_error(snapshot["path"], error) from error

@@ -7,16 +7,16 @@ from __future__ import annotations
 
 import re
 
-from ...module_utils._core.role.clients.client_checks import reachable_clients
+from ...module_utils._core.role.clients.client_checks import check_clients_ready_for_rotation
 from ...module_utils._core.role.existing import adoption
 from ...module_utils._core.role.protection.encryption import backs_up_before_rotation
-from ...module_utils._core.role.run.cluster_checks import started_members
+from ...module_utils._core.role.run.cluster_checks import check_members_started
 from ...module_utils._core.role.run.group import connection
 from ...module_utils._core.role.tls import rotation
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
-from .members import gate
+from .members import gate_call
 
 
 @writes(CONTROLLER)
@@ -42,7 +42,7 @@ def query_urls(step: Step) -> Result:
     endpoints = connection(run, step.host)["endpoints"]
     plain = [re.sub("^https:", "http:", url) for url in endpoints]
     status = step.call(step.etcd("etcd_cluster_info", endpoints=[*endpoints, *plain]))
-    step.require(started_members(run, status["members"]))
+    step.require(check_members_started(run, status["members"]))
     # The result also keeps the URLs of the inventory, because each stage of the migration overrides them.
     final = {
         host: {name: value for name, value in options.items() if name == "address" or name.endswith("_urls")}
@@ -63,7 +63,7 @@ def plan_rotation(step: Step) -> Result:
     run = step.run
     planned = run.certificate_plan
     if not (run.check_mode and planned["unusable"]) and not run.plan["healthy"]:
-        step.call(gate(step, "running"))
+        step.call(gate_call(step, "running"))
     step.changed = False
     shown = {}
     if run.check_mode:
@@ -79,5 +79,5 @@ def confirm_stage(step: Step, guards_clients: bool = True) -> Result:
     """Renews the lease before each change of the CA directory, and refuses if a client would be locked out."""
     # The first host checks for all.
     if guards_clients and step.host == next(iter(step.run.reachable)):
-        step.require(reachable_clients(step.run))
+        step.require(check_clients_ready_for_rotation(step.run))
     return {}

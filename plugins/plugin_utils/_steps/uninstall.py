@@ -62,11 +62,11 @@ def begin(step: Step) -> Result:
     run = step.run
     step.when(uninstall.is_installed(run), "the role has installed a member on this host")
     if needs_resuming(run):
-        step.call(change.call(step, "absent"))
-    step.calls(*identity.history_calls(run, final_record(run, identity.read)))
+        step.call(change.change_call(step, "absent"))
+    step.calls(*identity.history_calls(run, final_record(run, identity.parse_chain)))
     # The timers may be the only evidence that the data which stays was backed up with encryption.
     if not run.options["wipe_stale_data"] and not run.options["requests_plaintext"]:
-        step.calls(*protections.marker_calls(run, protections.due_state(run)))
+        step.calls(*protections.marker_calls(run, protections.due_marker_state(run)))
     return step.call(_marker_call(run.desired["uninstalled_file"], "quorum.etcd.uninstall has run on this host."))
 
 
@@ -76,14 +76,14 @@ def stop(step: Step) -> Result:
     run = step.run
     step.when(run.options["is_deployed"], "this host has the role's unit")
     own_jobs = (job for job in run.desired["jobs"].values() if jobs.timer_of(run, job) or not job["conflicts"])
-    step.calls(*(removal_call(run, job) for job in own_jobs), members.service(run, "disabled"))
+    step.calls(*(removal_call(run, job) for job in own_jobs), members.service_call(run, "disabled"))
     return {}
 
 
 @writes(EACH_HOST)
 def set_aside(step: Step) -> Result:
     """Keeps this host's data under another name if no backup has it."""
-    step.when(disposal.kept_paths(disposal.planned(step.run), step.host), "no backup has this host's data")
+    step.when(disposal.kept_paths(disposal.decided_disposal(step.run), step.host), "no backup has this host's data")
     discard.keep(step)
     return {}
 
@@ -92,7 +92,7 @@ def set_aside(step: Step) -> Result:
 def delete(step: Step) -> Result:
     """Deletes the member's binaries and files, and its data if requested. Returns what is gone and what remains."""
     run = step.run
-    step.when(uninstall.is_concerned(run), "the role has installed a member on this host")
+    step.when(uninstall.applies_to_host(run), "the role has installed a member on this host")
     data: Result = {"deleted": [], "remaining": []}
     if run.options["wipe_stale_data"]:
         marker = _marker_call(run.desired["wiped_file"], "quorum.etcd.uninstall has deleted the data.")
@@ -122,7 +122,7 @@ def _remove_binaries(step: Step) -> tuple[list[str], list[str]]:
     # etcd_cluster_version may have been set for a member that still runs a package's binary.
     is_packaged = step.query(*family.tool.owner, binary, required=False)["rc"] == 0
     if options["install_from"] == "archive" and not is_packaged:
-        step.call(Call("host_cleanup", {"paths": uninstall.binaries(run)}))
+        step.call(Call("host_cleanup", {"paths": uninstall.binaries_to_delete(run)}))
         return [], [_PACKAGED_BINARY]
     if not is_packaged and run.observed["version"]:
         return [], [binary]

@@ -15,7 +15,7 @@ from ...module_utils._core.output.report import refusal_result
 from ...module_utils._core.records.keys import SearchData
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import WAL_MISMATCH, Refusal
-from ...module_utils._core.role.data.replay import choose_logs, for_replay
+from ...module_utils._core.role.data.replay import choose_logs, preferring_archive
 from ...module_utils._core.role.run.host_prerequisites import missing_binary
 from ...module_utils._formats.bbolt.key_history import HistorySample
 from ...module_utils._operations.keys.outline import outline_of, save_outline
@@ -61,11 +61,11 @@ def replay(step: Step, choice: Choice) -> tuple[Candidate, HostFile]:
 
     Returns that WAL and the new snapshot, which stays on the WAL's host.
     """
-    used = _first_usable(step, for_replay(choice), _replay_candidate)
+    used = _first_usable(step, preferring_archive(choice), _replay_candidate)
     if isinstance(used, Unusable):
         raise End(used.result)
     candidate, result = used
-    return candidate, snapshot_files.kept(step, candidate.host, result)
+    return candidate, snapshot_files.track_staged_file(step, candidate.host, result)
 
 
 def _first_usable(
@@ -87,7 +87,7 @@ def _first_usable(
                 "path": snapshot_files.path_on(run, candidate.host) or None,
             }
             if choice.bundle:
-                args["archived"] = increments.archived_on(step, choice.bundle, candidate.host)
+                args["archived"] = increments.provide_bundle(step, choice.bundle, candidate.host)
                 args["uses_wal"] = candidate.uses_wal
             if not args["path"]:
                 on_controller = on_controller or stack.enter_context(snapshot_files.on_controller(step))
@@ -119,7 +119,7 @@ def _search_candidate(step: Step, candidate: Candidate, args: Result, state: str
         return _failed_result(point_in_time.other_history(candidate.log["directory"], difference))
     if result["gap"]:
         start = step.run.snapshot_contents["raft_index"]
-        return _failed_result(point_in_time.incomplete(start, args["last_index"], result["gap"]))
+        return _failed_result(point_in_time.wal_incomplete(start, args["last_index"], result["gap"]))
     return result
 
 
@@ -154,4 +154,4 @@ def _explain_failures(step: Step, choice: Choice, failures: list[tuple[str, Resu
             # An error, unlike a refusal, shows nothing about the WAL.
             return Unusable(result, f"on {host}, {result.get('msg', '')}".rstrip("."), has_other_history)
     start = step.run.snapshot_contents["raft_index"]
-    return unusable(point_in_time.none_usable(refusals, choice, start), has_other_history)
+    return unusable(point_in_time.no_usable_wal(refusals, choice, start), has_other_history)

@@ -32,7 +32,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from etcd_testbed.certificates import ca_of_testbed
-from tests.support.hostile import ANSWER, REFUSAL, altered, each_value_wrong, frame, searched
+from tests.support.hostile import ANSWER, REFUSAL, each_value_wrong, frame, fuzz_settings, mutated_bytes
 from tests.support.peak_memory import ROOT, run_measured
 from tests.support.timing import NEVER
 
@@ -59,7 +59,7 @@ def grpc(name: str, **fields: object) -> st.SearchStrategy[bytes]:
     head = encode_headers([(":status", "200"), ("content-type", "application/grpc")])
     message = b"\0" + len(content).to_bytes(4, "big") + content
     end = encode_headers([("grpc-status", "0"), ("grpc-message", "")])
-    another = st.builds(frame, st.sampled_from(KINDS_OF_FRAMES), st.integers(0, 255), altered(head, message, end))
+    another = st.builds(frame, st.sampled_from(KINDS_OF_FRAMES), st.integers(0, 255), mutated_bytes(head, message, end))
     frames = (frame(1, 4, head), frame(0, 0, message), frame(1, 5, end))
     return st.tuples(*(st.just(one) | another for one in frames)).map(b"".join)
 
@@ -71,7 +71,7 @@ FIRST_STREAM = b"\0\0\0\1"
 PREFACE_BYTES, HEAD_BYTES = 24, 9
 BLOB = b'{"result":{"remaining_bytes":"9","blob":"aGVsbG8="}}\n'
 ANSWERS = {
-    "gateway": altered(http(json.dumps(ANSWER).encode()), http(json.dumps(REFUSAL).encode()), chunked(BLOB * 2))
+    "gateway": mutated_bytes(http(json.dumps(ANSWER).encode()), http(json.dumps(REFUSAL).encode()), chunked(BLOB * 2))
     | st.sampled_from([http(json.dumps(value).encode()) for value in each_value_wrong(ANSWER)])
     | st.sampled_from([chunked(json.dumps(value).encode()) for value in each_value_wrong(json.loads(BLOB))]),
     # The first answers every call: it is a token, a version, and a member of which only an unknown field is known.
@@ -155,7 +155,7 @@ def test_whatever_a_server_answers_a_call_ends_in_time_with_a_value_or_one_error
 
     with servers.server(answer) as address:
 
-        @searched(25)
+        @fuzz_settings(25)
         @given(
             ANSWERS[transport], st.sampled_from([*ENDINGS]), st.sampled_from([*CALLS]), st.sampled_from([None, "root"])
         )

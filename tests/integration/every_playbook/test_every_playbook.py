@@ -23,7 +23,7 @@ from tests.support import reboots
 from tests.support.ansible_playbook import ROOT
 from tests.support.cores import artifact_on, assert_refused_once, required_pair
 from tests.support.mirror import serving
-from tests.support.private_cas import redated
+from tests.support.private_cas import reissue_expiring_in
 from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 from tests.support.variants import sample
 from tools.matrix import CORES
@@ -349,7 +349,7 @@ def test_adopt(site):
     secrets = {place: site.plant(f"a password {place}") for place in ("in_unit", "in_settings", "in_own_file")}
     site.shell("n1", HANDWRITTEN_UNIT.format(pki=OLD_PKI, **secrets))
     assert restarted(site, "adopt", "--check") == []
-    write_pki(site, {"member.crt": redated(files["member.crt"], files["ca.key"], -60)})
+    write_pki(site, {"member.crt": reissue_expiring_in(files["member.crt"], files["ca.key"], -60)})
     assert any(task.result.get("renewals") for task in site.play("adopt", "--check"))
     assert restarted(site, "adopt") == ["n1"]
     assert list(member_ids(site)) == ["n1"]

@@ -70,7 +70,7 @@ def edited(snapshot, path, bucket, values):
     transaction = Transaction(lambda position, size: original[position : position + size])
     transaction.replace(bucket, {**transaction.values(bucket), **values})
     content = bytearray(original)
-    for piece in transaction.pieces():
+    for piece in transaction.file_writes():
         content[piece.position : piece.position + len(piece.content)] = piece.content
     path.write_bytes(content + hashlib.sha256(content).digest())
     return path

@@ -13,12 +13,12 @@ from cryptography import x509
 
 from tests.integration.modules.driver import run_main
 from tests.integration.modules.test_certificates import found, pem, plan
-from tests.support.private_cas import redated
+from tests.support.private_cas import reissue_expiring_in
 
 
 def write_expired(ca, folder):
     ca.private_key_pem.write_to_path(folder / "ca.key")
-    (folder / "ca.crt").write_text(redated(pem(ca), (folder / "ca.key").read_text(), -60))
+    (folder / "ca.crt").write_text(reissue_expiring_in(pem(ca), (folder / "ca.key").read_text(), -60))
     return folder / "ca.crt"
 
 

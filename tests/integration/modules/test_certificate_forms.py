@@ -13,7 +13,7 @@ import time
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls_handshake import probe_tls
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.tls_files import normalize
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import is_usable
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import is_usable_key_pair
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls import served_certificate
 
 from etcd_testbed import releases, waiting
@@ -141,7 +141,7 @@ def test_installed_key_with_bom_is_named_and_counts_as_unusable(pki):
     pki.create()
     pki["key"] = BOM + pki["key"]
     assert "BOM" in refusal(pki)
-    assert not is_usable(pki.options["certificate"], pki.options["key"], time.time())
+    assert not is_usable_key_pair(pki.options["certificate"], pki.options["key"], time.time())
 
 
 def test_server_certificate_that_only_openssl_rejects_gets_the_true_reason(pki):

@@ -13,7 +13,7 @@ from unittest import mock
 import pytest
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.sources import conflicting_variables
-from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.evidence import Neighbor
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.evidence import HostProcess
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.instance import Host, find_instances
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_info
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_dir import inspect_data_dir
@@ -98,7 +98,7 @@ def wait_for_data(process, data_dir, wal_dir):
 
 def discovered(pid, directory):
     documents = {str(directory / "used.yml"): yaml.safe_load((directory / "used.yml").read_text())}
-    processes = etcd_processes([Neighbor(pid, "", tuple(command_line(pid)))])
+    processes = etcd_processes([HostProcess(pid, "", tuple(command_line(pid)))])
     (instance,) = find_instances(Host(processes), HostFiles(documents))
     return instance.settings
 

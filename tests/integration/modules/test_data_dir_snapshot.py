@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import SurvivingData, assess
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import SurvivingData, assess_survivors
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 
 from etcd_testbed import Cluster, Member, releases
@@ -38,7 +38,7 @@ def kill_under_writer(cluster: Cluster) -> int:
 def survivor_of(members: list[Member]) -> Member:
     """The one that the core picks."""
     remains = [SurvivingData(one.name, False, False, read_data_directory(str(one.data_dir))) for one in members]
-    best = assess(remains).best.name  # type: ignore[union-attr]
+    best = assess_survivors(remains).best.name  # type: ignore[union-attr]
     return next(member for member in members if member.name == best)
 
 

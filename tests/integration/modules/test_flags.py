@@ -44,7 +44,7 @@ def test_a_release_knows_the_flags_that_the_table_says_with_their_types(release)
     """A word is a value of no number, duration and truth value."""
     said = {name: said_by(release, f"--{name}={NO_VALUE}") for name in FLAGS}
     known = {name for name, words in said.items() if not_defined(name) not in words}
-    assert known == set(flags.known_to(flags.supported_version(release)))
+    assert known == set(flags.names_known_to(flags.supported_version(release)))
     typed = flags.BOOLEAN | flags.NUMBER | flags.SIGNED_NUMBER | flags.DURATION
     assert {name for name in typed & known - {"version"} if f"-{NO_FLAG}" in said[name]} == set()
 
@@ -54,7 +54,7 @@ def test_the_table_has_every_flag_that_a_release_mentions(release):
     """Some mention flags that they do not have: 3.7 `discovery`, and 3.6.0 a name with a typing error."""
     mentioned = set(re.findall(r"^\s+--([a-z0-9][a-z0-9-]+)", said_by(release, "--help"), re.MULTILINE))
     assert len(mentioned) > 50
-    left_out = mentioned - NOT_OF_A_MEMBER - set(flags.known_to(flags.supported_version(release)))
+    left_out = mentioned - NOT_OF_A_MEMBER - set(flags.names_known_to(flags.supported_version(release)))
     assert [name for name in left_out if not_defined(name) not in said_by(release, f"--{name}={NO_VALUE}")] == []
 
 

@@ -22,14 +22,14 @@ HOLDER = Holder("ours", "controller", "user", "maintain", "play", "", 1, "", "",
 
 @pytest.fixture
 def lease(tmp_path):
-    lease_file.change(str(tmp_path), "etcd", lambda _found, now: Lease(HOLDER, 0.3, now))
+    lease_file.update_lease(str(tmp_path), "etcd", lambda _found, now: Lease(HOLDER, 0.3, now))
     return {"name": "etcd", "run_id": "ours", "directory": str(tmp_path)}
 
 
 @pytest.mark.parametrize("taken_over", [False, True])
 def test_lease_outlasts_a_long_defragmentation(etcd_cluster, lease, monkeypatch, taken_over):
     def change(decide):
-        return lease_file.change(lease["directory"], "etcd", lambda found, _now: decide(found))
+        return lease_file.update_lease(lease["directory"], "etcd", lambda found, _now: decide(found))
 
     def defragment(*_arguments, **_options):
         end = lease_file.now().uptime + 0.3

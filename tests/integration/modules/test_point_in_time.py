@@ -73,7 +73,7 @@ def choose(backup, members, until="end"):
     ids = frozenset(hex_id(one.member_id) for one in found.members)
     # etcd 3.4 stores no index before the first write.
     raft_index = raft_index_of(str(backup)) or 0
-    return point_in_time.choose(point_in_time.Backup(raft_index, None, ids), logs, str(until), False)
+    return point_in_time.choose_replay(point_in_time.Backup(raft_index, None, ids), logs, str(until), False)
 
 
 def search(backup, member, last_index, patterns=()):

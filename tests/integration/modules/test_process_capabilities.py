@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service_environment import (
     marker_variables,
-    outdated,
+    settings_needing_restart,
 )
 
 SETTINGS = {"ETCD_NAME": "n1", "QUORUM_ETCD_UNIT": "abc"}
@@ -27,6 +27,6 @@ def test_root_can_inspect_a_process_with_capabilities():
         of_process = Path(f"/proc/{running.pid}")
         while (of_process / "comm").read_text() != "sleep\n" or not (of_process / "environ").read_bytes():
             time.sleep(0.01)
-        found, due = marker_variables(running.pid), outdated(running.pid, SETTINGS)
+        found, due = marker_variables(running.pid), settings_needing_restart(running.pid, SETTINGS)
         running.kill()
     assert (found, due) == ({"QUORUM_ETCD_UNIT": "abc"}, [])

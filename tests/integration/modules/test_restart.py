@@ -126,7 +126,7 @@ def test_a_run_that_another_one_has_followed_restarts_nothing(
     cluster, restart, tmp_path, monkeypatch, taken_by, refusal
 ):
     monkeypatch.setattr(lease_file, "DIRECTORY", str(tmp_path))
-    lease_file.change(str(tmp_path), "etcd", lambda found, now: take(found, a_run(taken_by), 60, now))
+    lease_file.update_lease(str(tmp_path), "etcd", lambda found, now: take(found, a_run(taken_by), 60, now))
     restarted: list[str] = []
     run = restart(cluster.leader, unit=lambda: restarted.append("etcd"), run_id="this run")
     assert (run.refusal, bool(restarted)) == (refusal, refusal is None)

@@ -81,8 +81,8 @@ def test_all_members_get_the_same_hash_even_if_one_was_staged_with_another(snaps
     restored(snapshot, tmp_path / "n1", state="staged", root_password=PRODUCTION)
     restored(snapshot, tmp_path / "n1", **CHANGE)
     restored(snapshot, tmp_path / "n2", "n2", root_password=STAGING, reset_root_password=True)
-    (stored,) = {root_password.stored_hash(str(tmp_path / name / "member/snap/db")) for name in ("n1", "n2")}
-    assert root_password.find_match(stored, STAGING) == "current"
+    (stored,) = {root_password.read_root_hash(str(tmp_path / name / "member/snap/db")) for name in ("n1", "n2")}
+    assert root_password.match_root_password(stored, STAGING) == "current"
     assert not restored(snapshot, tmp_path / "n1", **CHANGE)["changed"]
     assert refusal(snapshot, tmp_path / "n1", root_password=PRODUCTION) == "root_password_unknown"
 

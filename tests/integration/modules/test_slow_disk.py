@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.causes import FOLLOWS
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.disks import remedy
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.disks import slow_disk_remedy
 
 from etcd_testbed import waiting
 from etcd_testbed.writer import Writer
@@ -56,7 +56,7 @@ def test_the_disk_is_the_only_step_under_writes(cluster, role):
     with slow_disk(cluster, member), Writer(cluster, rate=10):
         assert steps(cluster) == [("slow_disk", member.name)]
         run = ensure(cluster, other, check_mode=True, state="absent", request_timeout=2, wait_timeout=1)
-    assert run["refusal"]["next_step"] == remedy(member.name), run
+    assert run["refusal"]["next_step"] == slow_disk_remedy(member.name), run
 
 
 @pytest.mark.etcd(size=3, flags=TIMEOUTS, partitionable=True)

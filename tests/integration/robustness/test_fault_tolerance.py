@@ -11,7 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum imp
 from tests.robustness import operator, tolerance
 from tests.robustness.carry_out import Report, carry_out, steps_of
 from tests.robustness.plan import Plan, Setting, Step
-from tests.support.differences import newest_here
+from tests.support.differences import default_release
 
 JOIN = ("add learner", "start", "promote")
 
@@ -26,7 +26,7 @@ def patient_module(monkeypatch):
 
 def replay(size: int, *words: str) -> Report:
     setting = Setting(
-        newest_here(), size, partitionable=True, timing="default", breaks_links=True, checks_tolerance=True
+        default_release(), size, partitionable=True, timing="default", breaks_links=True, checks_tolerance=True
     )
     return carry_out(setting, steps_of(Plan(setting, tuple(map(Step.parse, words)))), "1")
 

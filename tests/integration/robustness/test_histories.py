@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum imp
 
 from etcd_testbed import releases, waiting
 from tests.robustness import clients, operator, refusals
-from tests.robustness.again import recorded, shorten
+from tests.robustness.again import load_report, shorten
 from tests.robustness.carry_out import carry_out, steps_of
 from tests.robustness.compare import compare
 from tests.robustness.plan import Plan, Setting, Step
@@ -28,8 +28,8 @@ from tests.robustness.report.history import read
 from tests.robustness.report.page import replay_command
 from tests.robustness.search import Order, search
 from tests.support.ansible_playbook import COLLECTIONS
-from tests.support.differences import newest_here
-from tests.support.timing import NEVER, measured
+from tests.support.differences import default_release
+from tests.support.timing import NEVER, print_measurement
 from tools.environment import ROOT
 
 SEED = 2
@@ -42,12 +42,12 @@ OF_SPEED = {"P34", "P38"}
 def test_the_collection_is_safe_in_a_few_random_histories(capsys):
     """Every other one is made through the collection. The rest search etcd itself, and their findings do not gate."""
     ways = islice(cycle(["etcd", "collection"]), HISTORIES)
-    drawn = (Order(SEED, number, newest_here(), way, False, most_steps=STEPS) for number, way in enumerate(ways))
+    drawn = (Order(SEED, number, default_release(), way, False, most_steps=STEPS) for number, way in enumerate(ways))
     total = search(drawn, seconds=NEVER, workers=4)
     unchecked = sorted(ALWAYS.keys() - total.counts.keys())
-    measured(capsys, f"random histories: {len(total.findings)} findings; properties not checked: {unchecked}")
+    print_measurement(capsys, f"random histories: {len(total.findings)} findings; properties not checked: {unchecked}")
     for order, report in total.findings:
-        measured(capsys, f"{order.name}: {report.violation}")
+        print_measurement(capsys, f"{order.name}: {report.violation}")
         assert order.through == "etcd" or report.violation.code in OF_SPEED, f"{order.name}: {report.violation}"
     assert total.runs == HISTORIES
     assert total.findings or total.steps.total() == HISTORIES * STEPS
@@ -68,7 +68,7 @@ def test_a_finding_is_recorded_and_its_shortest_history_beside_it(tmp_path: Path
 
     shortest = shorten(found, "1", record, times=1, seconds=NEVER)
     assert shortest
-    again, seed = recorded(shortest)
+    again, seed = load_report(shortest)
     assert (shortest.name, seed) == ("record.shortest.jsonl", "1")
     assert [str(step) for step in again.plan.steps] == ["add learner", "start", "update"]
     assert again.violation
@@ -84,7 +84,7 @@ def test_what_is_harmless_may_not_be_refused(monkeypatch):
     monkeypatch.setattr(Quorum, "size", property(lambda quorum: quorum.voters))
     monkeypatch.setattr(operator, "SECONDS_TO_ANSWER", 60)
     monkeypatch.setattr(refusals, "SETTLE_SECONDS", 1)
-    growing = plan(newest_here(), "add learner", through="collection")
+    growing = plan(default_release(), "add learner", through="collection")
     violation = carry_out(growing.setting, steps_of(growing), "1").violation
     assert violation
     assert (violation.code, violation.details.rpartition(" ")[2]) == ("P37", "would_lose_quorum")
@@ -104,14 +104,16 @@ def test_a_voter_whose_disk_was_wiped_is_replaced_by_the_rules_of_the_collection
     monkeypatch.setattr(operator, "SECONDS_TO_CATCH_UP", 60)
     monkeypatch.setitem(operator.IMPATIENT, "request_timeout", 15)
     monkeypatch.setitem(operator.IMPATIENT, "stall_timeout", 60)
-    wiped = plan(newest_here(), "put 3", "wipe disk", through="collection", timing="default")
+    wiped = plan(default_release(), "put 3", "wipe disk", through="collection", timing="default")
     report = carry_out(wiped.setting, steps_of(wiped), "1")
     assert report.violation is None
     assert report.properties.counts["S4"].met == 1
 
 
 def test_bad_links_and_a_wrong_clock_are_recorded_until_they_end(tmp_path):
-    disturbed = plan(newest_here(), "slow links", "set clock", "restart", "steady links", size=1, partitionable=True)
+    disturbed = plan(
+        default_release(), "slow links", "set clock", "restart", "steady links", size=1, partitionable=True
+    )
     carry_out(disturbed.setting, steps_of(disturbed), "1", tmp_path / "record.jsonl")
     steps = read(tmp_path / "record.jsonl").plan
     assert [step.links for step in steps] == ["slow", "slow", "slow", "steady"]
@@ -121,7 +123,7 @@ def test_bad_links_and_a_wrong_clock_are_recorded_until_they_end(tmp_path):
 def test_clients_that_hardly_write_prove_nothing(monkeypatch):
     monkeypatch.setattr(clients, "OPERATIONS_A_SECOND", 0.01)
     monkeypatch.setattr(clients, "SECONDS_OF_PROOF", 1)
-    idle = plan(newest_here(), "compact", drivers=1)
+    idle = plan(default_release(), "compact", drivers=1)
     report = carry_out(idle.setting, steps_of(idle), "1")
     assert report.violation
     assert report.violation.code == "P34"

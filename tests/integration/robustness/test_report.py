@@ -17,7 +17,7 @@ from playwright.sync_api import Browser, Page, ViewportSize, sync_playwright
 from tests.robustness.carry_out import carry_out, steps_of
 from tests.robustness.plan import Plan, Setting, Step
 from tests.robustness.report import page as pages
-from tests.support.differences import newest_here
+from tests.support.differences import default_release
 
 CHROMIUM = shutil.which(os.environ.get("CHROMIUM", "chromium"))
 PHONE, DESK = ViewportSize(width=360, height=740), ViewportSize(width=1600, height=900)
@@ -51,7 +51,7 @@ def browser():
 def folder(tmp_path_factory) -> Path:
     """The records of two runs, with a writer beside the failing one, and their pages."""
     folder = tmp_path_factory.mktemp("records")
-    for name, release, steps in (("good", newest_here(), GOOD), ("bad", "3.5.16", BAD)):
+    for name, release, steps in (("good", default_release(), GOOD), ("bad", "3.5.16", BAD)):
         plan = Plan(Setting(release, through="etcd"), tuple(map(Step.parse, steps)))
         carry_out(plan.setting, steps_of(plan), name, folder / f"{name}.jsonl")
     with (folder / "bad.jsonl").open("a") as record:

@@ -12,7 +12,7 @@ import pytest
 
 from etcd_testbed import releases
 from tests.robustness.track_record import Bug, Cell, bugs
-from tests.support.timing import measured
+from tests.support.timing import print_measurement
 
 IN_A_MOMENT = {
     "forced-loses-a-write",
@@ -32,7 +32,7 @@ def test_a_known_bug_is_found_where_it_is_and_nowhere_else(bug: Bug, capsys):
     for release in here[last : last + 2]:
         cell = Cell(bug, release, [bug.replay(release)])
         if bug.name in IN_A_MOMENT and bug.is_in(release):
-            measured(capsys, f"{bug.name} on etcd {release}: {'found' if cell.hits else 'not found'}")
+            print_measurement(capsys, f"{bug.name} on etcd {release}: {'found' if cell.hits else 'not found'}")
             assert cell.others == []
         else:
             assert cell.is_as_recorded, [str(report.violation) for report in cell.reports]

@@ -11,7 +11,7 @@ from functools import partial
 from etcd_testbed import Cluster
 from tests.robustness.traffic.member_lists import check_member_lists, member_list_of
 from tests.robustness.traffic.membership import change_members
-from tests.support.timing import measured
+from tests.support.timing import print_measurement
 
 
 def judged(version, requests, learners=0, halfway=bool):
@@ -24,7 +24,7 @@ def judged(version, requests, learners=0, halfway=bool):
 
 def test_lists_fit_one_order_of_the_changes_also_when_a_learner_gets_its_vote_and_the_leader_dies(capsys):
     kinds, violations = judged("3.5", 100, learners=1, halfway=lambda cluster: cluster.leader.kill())
-    measured(capsys, f"concurrent membership requests that etcd accepted: {', '.join(sorted(kinds))}")
+    print_measurement(capsys, f"concurrent membership requests that etcd accepted: {', '.join(sorted(kinds))}")
     assert "list" in kinds
     assert violations == []
 
@@ -42,5 +42,7 @@ def test_the_search_for_etcd_s_own_bug_reports_its_result(capsys):
         if re.search(r"voter \w+ at http://127\.[123]\.", text.partition("; possible was ")[0])
     ]
     others = [text for text in violations if text not in hits]
-    measured(capsys, f"etcd issue 21694 on 3.5.30: {'found' if hits else 'not found'}; other findings: {others}")
+    print_measurement(
+        capsys, f"etcd issue 21694 on 3.5.30: {'found' if hits else 'not found'}; other findings: {others}"
+    )
     assert "list" in kinds

@@ -70,7 +70,7 @@ def compose(template: Template, seed: int, seconds: float, folder: Path, release
     return total
 
 
-def tell(total: Total) -> None:
+def print_totals(total: Total) -> None:
     print(f"\n{total.timelines} timelines in {total.seconds:.0f} s, {total.killed} commands were killed\n")
     for counts in (total.commands, total.faults):
         for name, number in sorted(counts.items()):
@@ -95,5 +95,5 @@ def run(arguments: argparse.Namespace) -> int:
     print(f"seed {arguments.seed}, for {arguments.seconds:g} s; what is written lies in {OUTPUT}", flush=True)
     shutil.rmtree(OUTPUT, ignore_errors=True)
     total = compose(read_template(MEMBERSHIP), arguments.seed, arguments.seconds, OUTPUT, arguments.release)
-    tell(total)
+    print_totals(total)
     return 1 if total.failures else 0

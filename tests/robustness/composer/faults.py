@@ -21,7 +21,7 @@ ACTIONS: dict[Action, tuple[Callable[[Member], None], Callable[[Member], None]]]
 """The functions that start and end each kind of fault."""
 
 
-def inflict(cluster: Cluster, faults: Sequence[Fault], stopping: threading.Event) -> Counter[str]:
+def inject_faults(cluster: Cluster, faults: Sequence[Fault], stopping: threading.Event) -> Counter[str]:
     """Injects faults until `stopping` is set, and returns the count of each kind. Every fault is undone by then.
 
     Raises MemberExited or NotInTime if a member does not recover.

@@ -23,7 +23,7 @@ from etcd_testbed.startup import FAST_TIMING
 from etcd_testbed.waiting import NotInTime
 from tests.robustness.template.system import SEED
 
-from .faults import inflict
+from .faults import inject_faults
 from .judgement import is_set_up
 from .timeline import Timeline
 
@@ -121,7 +121,7 @@ def _run_commands_with_faults(timeline: Timeline, cluster: Cluster, commands: _C
         commands.run(timeline.first)
     drivers_ended = threading.Event()
     with ThreadPoolExecutor(2) as pool:
-        faults = pool.submit(inflict, cluster, timeline.faults, drivers_ended)
+        faults = pool.submit(inject_faults, cluster, timeline.faults, drivers_ended)
         anytime = pool.submit(commands.run_sequentially, timeline.anytime)
         try:
             for drivers in timeline.rounds[:-1]:

@@ -8,20 +8,23 @@ from __future__ import annotations
 import shutil
 
 from . import faults
-from .kinds import FAULT, only_if, reachable, serving, step, with_data
+from .kinds import FAULT, hosts_with_data, only_if, reachable_hosts, serving_hosts, step
 from .life import Life
 from .site import CLIENT, VERSIONS
 
 SHARED_BINARY, OWN_BINARY = "/usr/local/bin/etcd", "/opt/events/etcd"
 
 
-@step(FAULT, 0.4, lambda life: {"host": serving(life)}, codes=("authentication_disabled",))
+@step(FAULT, 0.4, lambda life: {"host": serving_hosts(life)}, codes=("authentication_disabled",))
 def disable_authentication(life: Life, host: str) -> None:
-    faults.as_root(life.site, host, life.password, "{etcdctl} auth disable")
+    faults.run_as_etcd_root(life.site, host, life.password, "{etcdctl} auth disable")
 
 
 @step(
-    FAULT, 1.2, lambda life: {"host": with_data(life), **only_if(len(reachable(life)) > 1)}, codes=("host_unreachable",)
+    FAULT,
+    1.2,
+    lambda life: {"host": hosts_with_data(life), **only_if(len(reachable_hosts(life)) > 1)},
+    codes=("host_unreachable",),
 )
 def lose_host(life: Life, host: str) -> None:
     faults.lose_host(life.site, host)
@@ -30,7 +33,7 @@ def lose_host(life: Life, host: str) -> None:
 @step(
     FAULT,
     1.2,
-    lambda life: {"survivor": with_data(life), **only_if(with_data(life) == life.site.group)},
+    lambda life: {"survivor": hosts_with_data(life), **only_if(hosts_with_data(life) == life.site.group)},
     codes=("host_unreachable",),
 )
 def lose_majority(life: Life, survivor: str) -> None:
@@ -49,7 +52,7 @@ def return_hosts(life: Life, rejoin: str) -> None:
             life.is_edited = True
 
 
-@step(FAULT, 0.7, lambda life: {"host": with_data(life)}, codes=("member_stopped",))
+@step(FAULT, 0.7, lambda life: {"host": hosts_with_data(life)}, codes=("member_stopped",))
 def stop_member(life: Life, host: str) -> None:
     life.site.shell(host, "systemctl stop etcd; true")
     life.crashed.discard(host)
@@ -58,7 +61,7 @@ def stop_member(life: Life, host: str) -> None:
 @step(
     FAULT,
     0.4,
-    lambda life: {"host": serving(life), **only_if(life.is_calm and len(life.site.group) > 2)},
+    lambda life: {"host": serving_hosts(life), **only_if(life.is_calm and len(life.site.group) > 2)},
     codes=("member_crashing",),
 )
 def crash_member(life: Life, host: str) -> None:
@@ -66,7 +69,9 @@ def crash_member(life: Life, host: str) -> None:
     life.crashed.add(host)
 
 
-@step(FAULT, 1.5, lambda life: {"host": with_data(life), "part": faults.DAMAGE}, codes=("data_damaged", "data_lost"))
+@step(
+    FAULT, 1.5, lambda life: {"host": hosts_with_data(life), "part": faults.DAMAGE}, codes=("data_damaged", "data_lost")
+)
 def damage_disk(life: Life, host: str, part: str) -> None:
     faults.damage(life.site, host, part)
     life.ledger.held[host].clear()
@@ -77,8 +82,8 @@ def damage_disk(life: Life, host: str, part: str) -> None:
     FAULT,
     1.2,
     lambda life: {
-        "host": serving(life),
-        "restart": ["", *serving(life)],
+        "host": serving_hosts(life),
+        "restart": ["", *serving_hosts(life)],
         **only_if(life.is_calm and len(life.site.group) > 2),
     },
     codes=("data_differs",),
@@ -92,7 +97,7 @@ def change_value(life: Life, host: str, restart: str = "") -> None:
         life.site.shell(restart, "timeout 10 systemctl restart etcd; true")
 
 
-@step(FAULT, 1, lambda life: {"host": with_data(life)}, codes=("disk_full",))
+@step(FAULT, 1, lambda life: {"host": hosts_with_data(life)}, codes=("disk_full",))
 def fill_disk(life: Life, host: str) -> None:
     faults.fill_disk(life.site, host)
     life.crashed.discard(host)
@@ -101,16 +106,16 @@ def fill_disk(life: Life, host: str) -> None:
 @step(
     FAULT,
     1,
-    lambda life: {"host": [name for name in with_data(life) if name not in life.state.hosts_where("is_blocked")]},
+    lambda life: {"host": [name for name in hosts_with_data(life) if name not in life.state.hosts_where("is_blocked")]},
     codes=("peer_unreachable",),
 )
 def block_port(life: Life, host: str) -> None:
     faults.block_port(life.site, host)
 
 
-@step(FAULT, 1, lambda life: {"host": [*with_data(life)[:1], "all"]}, codes=("certificate_expired",))
+@step(FAULT, 1, lambda life: {"host": [*hosts_with_data(life)[:1], "all"]}, codes=("certificate_expired",))
 def expire_certificates(life: Life, host: str) -> None:
-    for target in [*reachable(life), CLIENT] if host == "all" else [host]:
+    for target in [*reachable_hosts(life), CLIENT] if host == "all" else [host]:
         faults.expire_certificates(life.site, target, life.state.hosts[target]["pem"])
 
 

@@ -10,7 +10,7 @@ import contextlib
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature
 
-from tests.support.private_cas import redated
+from tests.support.private_cas import reissue_expiring_in
 
 from .probe import RIGHT_VALUE, WATCHED_KEY
 from .site import LifeSite
@@ -58,7 +58,7 @@ def change_value(site: LifeSite, host: str) -> None:
     site.shell(host, f"for offset in $(grep -abo {RIGHT_VALUE} {database} | cut -d: -f1); do {write}; done")
 
 
-def as_root(site: LifeSite, host: str, password: str, command: str) -> str:
+def run_as_etcd_root(site: LifeSite, host: str, password: str, command: str) -> str:
     """Runs a shell command in which `{etcdctl}` is etcdctl logged in as root, and returns the output."""
     files = "--cacert ca.crt --cert client.crt --key client.key --insecure-skip-tls-verify"
     etcdctl = f"etcdctl --endpoints https://127.0.0.1:2379 {files} --user root:{password}"
@@ -68,7 +68,7 @@ def as_root(site: LifeSite, host: str, password: str, command: str) -> str:
 def write_right_value(site: LifeSite, host: str, password: str) -> None:
     """Puts the correct value of the watched key, and compacts away its earlier values."""
     revision = f"{{etcdctl}} put {WATCHED_KEY} {RIGHT_VALUE} --write-out fields | sed -n 's/.Revision. : //p'"
-    as_root(site, host, password, f"{{etcdctl}} compaction --physical $({revision})")
+    run_as_etcd_root(site, host, password, f"{{etcdctl}} compaction --physical $({revision})")
 
 
 def fill_disk(site: LifeSite, host: str) -> None:
@@ -118,4 +118,4 @@ def expire_certificates(site: LifeSite, host: str, files: dict[str, str]) -> Non
             with contextlib.suppress(ValueError, InvalidSignature):
                 certificate, issuer = (x509.load_pem_x509_certificate(pem.encode()) for pem in (text, ca))
                 certificate.verify_directly_issued_by(issuer)
-                site.shell(host, 'printf %s "$1" > "$2"', redated(text, key.read_text(), -60), path)
+                site.shell(host, 'printf %s "$1" > "$2"', reissue_expiring_in(text, key.read_text(), -60), path)

@@ -54,7 +54,7 @@ def _draw_mode(life: Life, kind: Kind, random: Random) -> dict[str, object]:
     return {mode: random.choice(values[mode])} if mode else {}
 
 
-def draw(life: Life, previous: Step, coverage: Coverage, names: Collection[str], random: Random) -> Step:
+def draw_step(life: Life, previous: Step, coverage: Coverage, names: Collection[str], random: Random) -> Step:
     """Returns a random step, with its options, from the kinds in `names` that are possible now."""
     choices = {name: {key: list(values) for key, values in KINDS[name].choices(life).items()} for name in names}
     possible = [name for name, options in choices.items() if all(options.values())]

@@ -47,17 +47,19 @@ def only_if(condition: object) -> dict[str, list]:
     return {} if condition else {"impossible": []}
 
 
-def reachable(life: Life) -> list[str]:
+def reachable_hosts(life: Life) -> list[str]:
     return [host for host in life.site.group if host not in life.site.lost]
 
 
-def with_data(life: Life) -> list[str]:
+def hosts_with_data(life: Life) -> list[str]:
     """Returns the group's reachable hosts that have etcd data and whose disk is not full."""
     return [
-        host for host in reachable(life) if life.state.hosts[host]["data"] and not life.state.hosts[host]["is_full"]
+        host
+        for host in reachable_hosts(life)
+        if life.state.hosts[host]["data"] and not life.state.hosts[host]["is_full"]
     ]
 
 
-def serving(life: Life) -> list[str]:
+def serving_hosts(life: Life) -> list[str]:
     """Returns the hosts whose member serves the current cluster and accepts a known root password."""
     return [host for host, member in life.state.serving(life.ledger.cluster_id).items() if member["password"]]

@@ -32,7 +32,7 @@ SETTLING_SECONDS = 8
 """The time allowed for an election, or for systemd's delay before it restarts a member."""
 
 
-class Ended(Exception):
+class LifeCycleAborted(Exception):
     """The early end of a life cycle, after a violation that makes further steps meaningless."""
 
 
@@ -125,7 +125,7 @@ class Life:
         self.state, self._observed_at = observe(self.site, self._retired), time.monotonic()
         if data_problems := list(self.ledger.record(self.state, self.site.group)):
             self.report(("data", text) for text in data_problems[:1])
-            raise Ended
+            raise LifeCycleAborted
         serving, passwords = self.state.serving(self.ledger.cluster_id), self.site.passwords
         self.report(oracle.retired_credentials_are_rejected(serving, passwords[: passwords.index(self.password)]))
         for host, member in serving.items():
@@ -198,7 +198,7 @@ class Life:
         member = self.state.member(host)
         password = member["password"] if member else None
         put = "{etcdctl} --command-timeout 30s put /writable value 2>&1 | tail -n 1"
-        printed = faults.as_root(self.site, host, password or self.password, put)
+        printed = faults.run_as_etcd_root(self.site, host, password or self.password, put)
         return "" if printed == "OK" else printed or "no response"
 
     def _verify_effect(self, effect: oracle.Effect, plan: str) -> None:

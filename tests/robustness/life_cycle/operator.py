@@ -9,7 +9,7 @@ import re
 from collections import Counter
 
 from . import faults
-from .life import Ended, Life
+from .life import Life, LifeCycleAborted
 from .site import PREFIX, Command, Outcome
 
 ROUNDS = 10
@@ -55,7 +55,7 @@ class Operator:
                 self._repair_without_advice(outcome)
             life.changed()
         life.report([("next_steps", f"after {ROUNDS} rounds, {[*life.problems, 'deploy fails'][0]}")])
-        raise Ended
+        raise LifeCycleAborted
 
     def run_and_follow_advice(self, command: Command) -> Outcome:
         """Runs the command, follows its next step if it fails, and returns the outcome of the first run."""
@@ -80,7 +80,7 @@ class Operator:
         self._return_lost_hosts()
         self.life.changed()
         if not self.life.run(Command("deploy")).succeeded or self.life.problems:
-            raise Ended
+            raise LifeCycleAborted
 
     def _follow(self, step: str, refused: Command | None = None) -> bool:
         """Carries out a next step, and returns whether there was anything to do. `refused` is the failed command."""

@@ -27,11 +27,11 @@ from etcd_testbed.images import recipe
 from tests.support.ansible_playbook import ROOT, environment_for_commit
 from tools import ansible_startup
 
-from .generator import NAMES, Coverage, draw
-from .life import Ended, Life
+from .generator import NAMES, Coverage, draw_step
+from .life import Life, LifeCycleAborted
 from .oracle import PROPERTIES
 from .site import VERSIONS, new_site
-from .steps import Step, take
+from .steps import Step, take_step
 
 OUTPUT = ROOT / "tests" / "output" / "life-cycles"
 LAST_STEP = Step("repair", {"lost_hosts": "return"})
@@ -62,7 +62,7 @@ class Search:
             if time.monotonic() > self.deadline:
                 break
             with self._lock:
-                step = draw(life, step, self.coverage, self.names, random)
+                step = draw_step(life, step, self.coverage, self.names, random)
             yield step
         yield LAST_STEP
 
@@ -85,9 +85,9 @@ class Search:
         earlier_violations, began, continues = len(life.violations), time.monotonic(), False
         life.log(f"{len(taken) - 1}: {taken[-1]}")
         try:
-            take(life, taken[-1])
+            take_step(life, taken[-1])
             continues = True
-        except Ended:
+        except LifeCycleAborted:
             life.log_journals()
         except Exception:  # noqa: BLE001 - a finding like any other, and the other life cycles continue
             life.report([("harness", traceback.format_exc())])

@@ -20,7 +20,7 @@ import yaml
 
 from etcd_testbed.docker import ssh
 from tests.support import reboots
-from tests.support.age_keys import Key, installed, new_key
+from tests.support.age_keys import Key, installed_program, new_key
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded
 from tests.support.site import Site, hosts_with_systemd, prefixed, shared_directory
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
@@ -296,7 +296,7 @@ def new_site(folder: Path, mirror: Path, environment: Mapping[str, str]) -> Iter
         site.shell(CLIENT, CLIENT_SETUP)
         for host in HOSTS:
             target = f"{site.containers[host].id}:/usr/bin/age"
-            subprocess.run(["docker", "cp", "--follow-link", installed("age"), target], check=True)
+            subprocess.run(["docker", "cp", "--follow-link", installed_program("age"), target], check=True)
         peers = ",".join(f"{host}=http://{site.address(host)}:2480" for host in NEIGHBORS)
         for host in NEIGHBORS:
             site.shell(host, NEIGHBOR_SETUP, site.address(host), peers)

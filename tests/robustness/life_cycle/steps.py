@@ -16,7 +16,7 @@ from . import (
     oracle,
 )
 from .contested import ContestedKeys, lost_puts, wrong_keys
-from .kinds import FAULT, INVENTORY, KINDS, OTHER, PLAYBOOK, Kind, only_if, reachable, serving, step
+from .kinds import FAULT, INVENTORY, KINDS, OTHER, PLAYBOOK, Kind, only_if, reachable_hosts, serving_hosts, step
 from .life import Life
 from .operator import Operator, restore_variables
 from .site import CLIENT, FIRST_MEMBERS, NEIGHBORS, SCHEDULE, VERSIONS, Command, Outcome
@@ -42,7 +42,7 @@ class Step:
         return cls(name, dict(option.split("=", 1) for option in options))
 
 
-def take(life: Life, next_step: Step) -> None:
+def take_step(life: Life, next_step: Step) -> None:
     """Runs a step and then `check`, which must name the step's fault if the cluster had no other problem."""
     kind, was_calm = KINDS[next_step.name], life.is_calm
     kind.act(life, **next_step.options)
@@ -284,7 +284,9 @@ def source_of_present_keys(life: Life, backup: str) -> dict[str, str]:
         play(life, "backup", {})
         return {"restore_from": str(life.backups[-1].path)}
     (endpoint,) = json.loads(
-        faults.as_root(life.site, serving(life)[0], life.password, "{etcdctl} endpoint status --write-out json")
+        faults.run_as_etcd_root(
+            life.site, serving_hosts(life)[0], life.password, "{etcdctl} endpoint status --write-out json"
+        )
     )
     return {"restore_from": str(life.backups[int(backup)].path), "restore_until": str(endpoint["Status"]["raftIndex"])}
 
@@ -325,7 +327,7 @@ def restore_old_keys(life: Life, backup: str) -> None:
             life.report([("keys", f"after a key restore, {host} lacks {len(missing)} keys of the backup")])
 
 
-@step(PLAYBOOK, 0.7, lambda life: {"survivor": reachable(life)}, changes=25, modes=("check",))
+@step(PLAYBOOK, 0.7, lambda life: {"survivor": reachable_hosts(life)}, changes=25, modes=("check",))
 def recover(life: Life, survivor: str, **mode: str) -> None:
     play(life, "recover", mode, ["quorum_alive"], recover_from=survivor)
 
@@ -380,11 +382,11 @@ def set_quota(life: Life, mib: str) -> None:
 @step(OTHER, 0)
 def fill_and_shrink(life: Life, mib: str) -> None:
     """Overwrites a key with 1 MiB `mib` times, and frees the space. A replay repeats all but the defragmentation."""
-    host = serving(life)[0]
+    host = serving_hosts(life)[0]
     put = "head -c 1M /dev/zero | {etcdctl} put /large"
-    faults.as_root(life.site, host, life.password, f"for time in $(seq {mib}); do {put}; done")
+    faults.run_as_etcd_root(life.site, host, life.password, f"for time in $(seq {mib}); do {put}; done")
     faults.write_right_value(life.site, host, life.password)
-    faults.as_root(life.site, host, life.password, "{etcdctl} --command-timeout 30s defrag --cluster")
+    faults.run_as_etcd_root(life.site, host, life.password, "{etcdctl} --command-timeout 30s defrag --cluster")
     life.changed()
 
 
@@ -399,10 +401,10 @@ def lose_password(life: Life) -> None:
     life.site.variables.pop("previous_root_password", None)
 
 
-@step(INVENTORY, 0.4, lambda life: {"host": serving(life)})
+@step(INVENTORY, 0.4, lambda life: {"host": serving_hosts(life)})
 def set_password_by_hand(life: Life, host: str) -> None:
     life.site.variables["root_password"] = password = life.site.new_password()
-    faults.as_root(
+    faults.run_as_etcd_root(
         life.site, host, life.password, f"echo {password} | {{etcdctl}} user passwd root --interactive=false"
     )
 

@@ -82,7 +82,7 @@ class ClusterState:
 
 
 @dataclass(frozen=True)
-class Taken:
+class ExecutedStep:
     """An executed step. Times are in seconds since the start of the run."""
 
     words: str
@@ -116,14 +116,14 @@ class History:
     record: Path
     setting: Setting
     seed: str
-    steps: tuple[Taken, ...]
+    steps: tuple[ExecutedStep, ...]
     writes: tuple[Write, ...] = ()
     violation: str | None = None
     counts: Mapping[str, Count] = field(default_factory=dict)
     is_finished: bool = True
 
     @property
-    def plan(self) -> tuple[Taken, ...]:
+    def plan(self) -> tuple[ExecutedStep, ...]:
         """The steps without the last check."""
         return tuple(step for step in self.steps if step.words != LAST_CHECK)
 
@@ -189,7 +189,7 @@ def entries_of(record: Path) -> list[dict[str, Any]]:
     return entries
 
 
-def _steps(entries: list[dict[str, Any]], size: int, last: dict[str, Any] | None) -> Iterator[Taken]:
+def _steps(entries: list[dict[str, Any]], size: int, last: dict[str, Any] | None) -> Iterator[ExecutedStep]:
     """Yields each step with its outcome. A step without a recorded outcome is the one at which the run ended."""
     hosts = _first_hosts(entries, size)
     begun: dict[str, Any] | None = None
@@ -201,14 +201,16 @@ def _steps(entries: list[dict[str, Any]], size: int, last: dict[str, Any] | None
             after = _hosts(entry)
             outcome = entry["outcome"]
             links = entry.get("links", STEADY)
-            yield Taken(begun["step"], begun["at"], entry["at"], _verdict(outcome), outcome, hosts, after, links)
+            yield ExecutedStep(begun["step"], begun["at"], entry["at"], _verdict(outcome), outcome, hosts, after, links)
             hosts, begun, ended = after, None, entry["at"]
     if last is None and begun:
-        yield Taken(begun["step"], begun["at"], entries[-1]["at"], Verdict.BROKEN_OFF, "no outcome", hosts, hosts)
+        yield ExecutedStep(
+            begun["step"], begun["at"], entries[-1]["at"], Verdict.BROKEN_OFF, "no outcome", hosts, hosts
+        )
     if last is not None:
         verdict = Verdict.VIOLATED if last["violation"] else Verdict.DONE
         words, began, after = (begun["step"], begun["at"], hosts) if begun else (LAST_CHECK, ended, _all_up(hosts))
-        yield Taken(words, began, last["at"], verdict, last["violation"] or "done", hosts, after)
+        yield ExecutedStep(words, began, last["at"], verdict, last["violation"] or "done", hosts, after)
 
 
 def _first_hosts(entries: list[dict[str, Any]], size: int) -> dict[str, Host]:

@@ -17,7 +17,7 @@ from functools import partial
 from itertools import groupby
 from typing import Generic, TypeVar
 
-from .history import STEADY, ClusterState, History, Host, Taken, Verdict
+from .history import STEADY, ClusterState, ExecutedStep, History, Host, Verdict
 
 What = TypeVar("What", Host, ClusterState, str)
 
@@ -39,7 +39,7 @@ class Column:
     """The column of one step. `number` counts from 1."""
 
     number: int
-    step: Taken
+    step: ExecutedStep
     left: float
     width: float
 
@@ -119,7 +119,7 @@ def fits(text: str, width: float) -> bool:
     return len(text) * 6.2 + 8 <= width
 
 
-def _columns(steps: Sequence[Taken], first: int) -> Iterator[Column]:
+def _columns(steps: Sequence[ExecutedStep], first: int) -> Iterator[Column]:
     widths = [_width(step) for step in steps]
     stretched = min(MOST_STRETCHED, max(1.0, (DESK - LEFT) / (sum(widths) or 1.0)))
     left = LEFT
@@ -128,20 +128,20 @@ def _columns(steps: Sequence[Taken], first: int) -> Iterator[Column]:
         left += width * stretched
 
 
-def _width(step: Taken) -> float:
+def _width(step: ExecutedStep) -> float:
     longer = math.log10(max(1.0, (step.ended - step.began) / QUICK_SECONDS))
     return NARROWEST + WIDTH_OF_TEN_TIMES_LONGER * longer
 
 
-def _label_extent(step: Taken) -> float:
+def _label_extent(step: ExecutedStep) -> float:
     """Returns the width, which is also the height, of a step's name rotated by 45 degrees."""
     return len(step.words) * LETTER * math.sqrt(0.5)
 
 
-def _host_after(name: str, step: Taken) -> Host:
+def _host_after(name: str, step: ExecutedStep) -> Host:
     return step.after.get(name, Host())
 
 
-def _spans(columns: Sequence[Column], what: Callable[[Taken], What]) -> tuple[Span[What], ...]:
+def _spans(columns: Sequence[Column], what: Callable[[ExecutedStep], What]) -> tuple[Span[What], ...]:
     groups = ((value, list(group)) for value, group in groupby(columns, lambda column: what(column.step)))
     return tuple(Span(group[0].left, group[-1].right - group[0].left, value) for value, group in groups)

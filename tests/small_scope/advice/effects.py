@@ -9,7 +9,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import commands_of, next_step_in
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.rebuild import check_same_host
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.identity_report import context_of
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import mixed_group, plan_scope
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import (
+    check_mixed_group,
+    check_plan_scope,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.requests import plan_request, recovery_host
 
 from . import modules, reports
@@ -169,7 +172,7 @@ def _run(state, playbook, variables):
     has_lost_host = any(node.is_listed and node.condition == LOST for node in state.nodes)
     _require(playbook == "recover" or not has_lost_host, REFUSED, "host_unreachable")
     run = reports.run_of(state, "main" if playbook == "deploy" else playbook, **options)
-    _accept(*mixed_group(run), *check_same_host(run))
+    _accept(*check_mixed_group(run), *check_same_host(run))
     return run.updated(snapshot={"snapshot": _SNAPSHOT})
 
 
@@ -195,7 +198,7 @@ def _converge(state, command, is_second_pass=False):
     # The operator knows that this is no new cluster.
     if plan["bootstrap"]:
         return None
-    _accept(*plan_scope(run.updated(plan=plan)))
+    _accept(*check_plan_scope(run.updated(plan=plan)))
     _require(is_second_pass or not plan["restart"], STARTS_RUNNING, f"it restarts {plan['restart']}")
     for move in plan["plan"]:
         state = _MOVES[move["action"]](state, reports.number_of(move["member"]["name"] or move["member"]["id"]))

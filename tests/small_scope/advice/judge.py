@@ -13,9 +13,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.id
     context_of,
     identity_findings,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import observation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import build_observation
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import Planners, verified_diagnosis
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import reachable_hosts
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import check_reachable_hosts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.group import desired_members
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import FAILURE, Finding
 
@@ -53,7 +53,7 @@ def diagnoses(state):
     """Returns the context, and the findings of `status` and, if the group differs from the cluster, of `check`."""
     run = reports.run_of(state, "status")
     context = context_of(run)
-    for refusal in reachable_hosts(run):
+    for refusal in check_reachable_hosts(run):
         return context, [[Finding(refusal.code, refusal.message, refusal.next_step)]]
     ask = partial(modules.call, state, context)
     planners = Planners(ask, lambda host: {"directory": reports.data_directory(state, reports.number_of(host))})
@@ -62,7 +62,7 @@ def diagnoses(state):
     if compared.get("plan") or compared.get("refusal"):
         responses.append(compared)
     identity = identity_findings(run, compared)
-    observations = [observation(run, response, run.reachable, identity) for response in responses]
+    observations = [build_observation(run, response, run.reachable, identity) for response in responses]
     return context, [verified_diagnosis(run, seen, planners).findings for seen in observations]
 
 

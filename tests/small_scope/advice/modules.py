@@ -9,7 +9,7 @@ from collections import defaultdict
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Consent, recover
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import Goal
@@ -17,14 +17,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report im
     member_status_data,
     refusal_result,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import worded
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import render_advice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._module import (
     etcd_cluster_info,
     etcd_cluster_plan,
     etcd_recovery_plan,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
+from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure_result
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.admin.deployment import Decision
 
 from . import reports
@@ -37,9 +37,9 @@ def call(state, context, module, args):
     if isinstance(result, Refusal):
         result = refusal_result(result)
     if isinstance(result, EtcdError):
-        result = failure(result)
+        result = failure_result(result)
     texts = {key: result[key] for key in ("refusal", "error", "findings") if key in result}
-    return {**result, **worded(texts, context, keeps_remedies=True)}
+    return {**result, **render_advice(texts, context, keeps_remedies=True)}
 
 
 def _cluster_info(cluster, params, context):
@@ -51,7 +51,7 @@ def _cluster_info(cluster, params, context):
         "has_quorum": cluster.has_quorum,
         "members": [member_status_data(cluster, member) for member in cluster.members],
         "concerns": [],
-        "findings": [finding.module_data(context) for finding in concerns(cluster)],
+        "findings": [finding.module_data(context) for finding in find_concerns(cluster)],
     }
 
 
@@ -73,7 +73,7 @@ def _member(cluster, params, _context):
 
 
 def _recovery_plan(found, params, _context):
-    hosts = list(map(etcd_recovery_plan._remains, params["hosts"]))
+    hosts = list(map(etcd_recovery_plan._parse_host, params["hosts"]))
     consent = Consent(params["survivor"] or "", frozenset(params["accept"]), bool(params["database_only"]))
     verdict = recover(None if isinstance(found, EtcdError) else found, hosts, consent)
     return verdict if isinstance(verdict, Refusal) else {"action": verdict.action}

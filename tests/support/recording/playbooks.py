@@ -14,7 +14,7 @@ from tests.integration.playbooks.client_site import client, client_site
 from tests.support.ansible_playbook import TaskEnded
 from tools import ansible_startup
 
-from .reduction import reduced
+from .reduction import reduce_calls
 
 MEMBERS = ("n1", "n2", "n3")
 LOSE_DATA = "systemctl stop etcd && rm -r /var/lib/etcd/data/member"
@@ -66,4 +66,4 @@ def record():
             for playbook, failures in runs:
                 print(playbook, flush=True)
                 assert not failures, f"{playbook} has failed: {failures}"
-        return reduced(read_calls(folder))
+        return reduce_calls(read_calls(folder))

@@ -17,7 +17,7 @@ _HOLDER = {"host": "controller", "user": "user", "boot_id": "boot", "pid_namespa
 _NOT_KEPT = ("ansible_facts", "ansible_parsed", "deprecations", "failed", "invocation", "warnings")
 
 
-def reduced(calls):
+def reduce_calls(calls):
     """Returns the results by module and variant, each from the first successful call, preferably a real one on n1."""
     names, results = _stable_names(calls), {}
     for call in sorted(calls, key=_preference_key):

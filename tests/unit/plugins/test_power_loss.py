@@ -112,7 +112,7 @@ def test_binaries(disk, tmp_path, monkeypatch, dest):
 
 
 def test_downloaded_archive(disk, monkeypatch):
-    monkeypatch.setattr(release_archive, "_chunks", lambda _source: [b"new"])
+    monkeypatch.setattr(release_archive, "_read_chunks", lambda _source: [b"new"])
     with disk.loses_nothing():
         release = release_archive.Release(MIRROR, "3.6.9", "arm64")
         assert release.provide(f"sha256:{DIGEST}", str(disk.root / "cache/etcd"), check=False)[1]
@@ -256,7 +256,7 @@ def test_discarded_change(disk):
 
 def test_files_that_are_discarded_after_an_activation(disk):
     change = staged_change(disk.root)
-    change.enter("activated")
+    change.save_phase("activated")
     with disk.loses_nothing():
         change.discard()
 
@@ -383,7 +383,7 @@ def test_snapshot_that_is_moved_to_another_directory(disk):
         write_tree(disk.root, {"arrived/etcd.db": b"snapshot"})
         snapshot = Snapshot(str(disk.root / "arrived/etcd.db"), 8, "", taken_at="2027-01-01T00:00:00Z")
         backups.store_snapshot(snapshot, str(disk.root / "backups"))
-    with disk.loses_nothing(), backups.replacement(str(disk.root / "backups/latest.db")) as candidate:
+    with disk.loses_nothing(), backups.staged_replacement(str(disk.root / "backups/latest.db")) as candidate:
         write_tree(disk.root, {candidate: b"snapshot"})
 
 

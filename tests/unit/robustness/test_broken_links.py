@@ -13,7 +13,7 @@ import pytest
 from tests.robustness.carry_out import random_steps
 from tests.robustness.model import CLIENT_PORT, CLOSED_PORT, EVERYBODY, Model, Node
 from tests.robustness.operator import Answer
-from tests.robustness.refusals import is_for_the_quorum, is_harmless, is_reachable
+from tests.robustness.refusals import is_harmless, is_quorum_refusal, is_reachable
 from tests.robustness.tolerance import MOST_TRIALS, trials
 
 WHOLE: dict[str, object] = {}
@@ -106,7 +106,7 @@ def test_a_running_member_is_reachable_at_its_unblocked_peer_port(fields, state,
 def test_a_slow_refusal_is_excused_only_if_a_serving_member_counted_as_unhealthy(healthy_ids, expected):
     """Reading the state of a broken link takes seconds."""
     answer = Answer(False, "would_lose_quorum", is_quick=False, healthy_ids=frozenset(healthy_ids))
-    assert is_for_the_quorum(model_of(a=WHOLE, b=WRONG, c=WRONG), answer) is expected
+    assert is_quorum_refusal(model_of(a=WHOLE, b=WRONG, c=WRONG), answer) is expected
 
 
 @pytest.mark.parametrize("seed", range(5))

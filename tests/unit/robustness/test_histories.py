@@ -11,8 +11,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from tests.robustness.__main__ import tell, tell_unmet
-from tests.robustness.again import recorded
+from tests.robustness.__main__ import print_totals, print_unmet
+from tests.robustness.again import load_report
 from tests.robustness.carry_out import Report, random_steps
 from tests.robustness.compare import Comparison, compare
 from tests.robustness.model import Model, Node
@@ -71,7 +71,7 @@ def test_links_break_only_where_the_collection_reports_a_tolerance_that_is_check
 def test_a_record_without_the_settings_for_links_is_replayed_without_them(tmp_path):
     record = tmp_path / "0.jsonl"
     record.write_text('{"at": 0, "setting": {"release": "3.6.0"}, "seed": "7/0"}\n{"at": 1, "step": "add learner"}\n')
-    plan = recorded(record)[0].plan
+    plan = load_report(record)[0].plan
     assert (plan.steps, plan.setting.breaks_links, plan.setting.checks_tolerance) == (
         steps("add learner"),
         False,
@@ -121,7 +121,7 @@ def test_each_finding_is_told_with_the_command_that_replays_it(capsys):
     order = Order(7, 12, "3.5.16", "etcd", is_strict=False)
     total = Total(seconds=1.0)
     total.add(order, report("3.5.16", ["done"], Violation("P4", "etcd4 is listed with isLearner=False")))
-    tell(total)
+    print_totals(total)
     assert capsys.readouterr().out.splitlines()[-2:] == [
         "7/12 etcd 3.5.16: P4, nobody changes role unasked: etcd4 is listed with isLearner=False",
         f"  {python} -m tests.robustness replay tests/output/robustness/7/12.jsonl",
@@ -133,7 +133,7 @@ def test_each_finding_is_told_with_the_command_that_replays_it(capsys):
 )
 def test_what_many_runs_never_checked_is_told_and_a_fault_of_the_search(capsys, runs, missing, is_too_little):
     counts = {code: Count(1, 1) for code in (*ALWAYS, *SOMETIMES) if code != missing}
-    assert tell_unmet(Total(runs, counts=counts), "collection") is is_too_little
+    assert print_unmet(Total(runs, counts=counts), "collection") is is_too_little
     assert capsys.readouterr().out == f"never seen in {runs} runs, so they prove nothing about it: {missing}\n"
 
 

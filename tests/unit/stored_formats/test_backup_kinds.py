@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import catalog
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import remove_outdated
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.encrypted import Identity, decrypted
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.encrypted import Identity, decrypt_into
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.past_revisions import past_revisions
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import snapshot_data
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
@@ -59,21 +59,21 @@ def test_a_replay_result_has_a_past_revision_but_is_not_the_newest_backup(mixed)
 
 
 def test_retention_neither_counts_nor_deletes_a_replay_result(mixed):
-    newest = catalog.identify(str(mixed / "encrypted"))
+    newest = catalog.identify_backup(str(mixed / "encrypted"))
     assert remove_outdated(newest.path, newest.record.cluster_id, 4, Retention(keep=2)).removed == []
     assert remove_outdated(newest.path, newest.record.cluster_id, 4, Retention(keep=1)).removed == [str(mixed / "n2")]
 
 
 def test_a_file_that_differs_from_its_record_is_not_a_backup(mixed):
     shutil.copy(mixed / "n2", mixed / "n1")
-    found = catalog.listing(str(mixed), str(mixed / "n1"))
+    found = catalog.build_listing(str(mixed), str(mixed / "n1"))
     assert (len(found["backups"]), found["file"]["is_replayed"]) == (2, False)
 
 
 def test_an_encrypted_backup_is_decrypted_with_its_record(stored, tmp_path):
     new_key(tmp_path / "requires-age")
     identity = Identity(str(stored / "b45af43b/identity.txt"), lambda path: Path(path).read_text())
-    plain = decrypted(only_backup(stored, "encrypted").path, str(tmp_path), identity)
+    plain = decrypt_into(only_backup(stored, "encrypted").path, str(tmp_path), identity)
     assert read_snapshot(plain) == read_snapshot(only_backup(stored, "n2").path)._replace(path=plain)
 
 
@@ -91,7 +91,7 @@ def test_a_host_reports_its_earlier_restores_after_the_result_was_deleted(stored
         "sha256": result.record.sha256,
         "replay": {"sha256": only_backup(stored, "n2").record.sha256, "until": "8"},
     }
-    assert member_backups._run(params, check_mode=True)["earlier"] == {
+    assert member_backups._run_operation(params, check_mode=True)["earlier"] == {
         "records": [{"cluster_id": "8a8f1b6a3b2a5d1c", **known}],
         "saved": [{"path": result.path, **known}],
         "initial_revision": 1000000005,
@@ -115,7 +115,7 @@ def test_a_new_replay_result_is_saved_once_and_not_under_the_name_of_its_backup(
     members = only_backup(stored, "n2").record.members
     record = {**snapshot_data(read_snapshot(result.path)._replace(members=members)), "replay": result.record.replay}
     params = {"state": "stored", "path": record.pop("path"), "directory": str(tmp_path / "new"), "record": record}
-    changes = [member_backups._run(params, check_mode)["changed"] for check_mode in (True, False, False)]
+    changes = [member_backups._run_operation(params, check_mode)["changed"] for check_mode in (True, False, False)]
     (saved,) = catalog.all_backups(params["directory"])
     assert changes == [True, True, False]
     assert Path(saved.path).name == "2026-12-31T06-42-10Z.until-8.f4105fc2.db"

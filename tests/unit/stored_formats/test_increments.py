@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bu
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.state import read_state
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import read_last_run
 
-from tests.support.age_keys import installed
+from tests.support.age_keys import installed_program
 from tests.support.archives import collect_for
 
 
@@ -30,7 +30,7 @@ def delete(stored, pattern):
 
 @pytest.mark.parametrize("deleted", ["*.increment", "*.age"])
 def test_plain_and_encrypted_increments_continue_their_backup(stored, deleted):
-    installed("age")
+    installed_program("age")
     delete(stored, deleted)
 
     archive = collect(stored)

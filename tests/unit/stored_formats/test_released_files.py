@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.sna
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import (
     CertificateSpec,
-    certificate_due,
+    why_certificate_is_due,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import (
     read_last_run,
@@ -61,7 +61,7 @@ def test_last_run_opens_and_gains_only_the_version(stored, name):
 def test_lease_opens_and_gains_only_the_version(stored, name, seconds_left):
     path = stored / f"cc66e10/leases/{name}.lease"
     before = load(path)
-    lease = lease_file.change(str(path.parent), name, lambda found, _now: found)
+    lease = lease_file.update_lease(str(path.parent), name, lambda found, _now: found)
     assert lease.seconds_left(lease.renewed_at) == seconds_left
     assert load(path) == {**before, "format_version": 1}
 
@@ -110,7 +110,7 @@ def test_ca_directory_can_sign_and_matches_the_host(stored, host, now):
 def test_host_certificates_need_no_renewal(host, now, kind, ca):
     names = () if kind == "client" else ("192.0.2.1", "n1", "localhost", "127.0.0.1", "::1")
     wanted = CertificateSpec(names, key=str(host / f"pki/{kind}.key"), ca=(host / f"pki/{ca}.crt").read_text())
-    assert not certificate_due(str(host / f"pki/{kind}.crt"), wanted, now)
+    assert not why_certificate_is_due(str(host / f"pki/{kind}.crt"), wanted, now)
 
 
 @pytest.mark.parametrize("name", ["etcd.env", "first_start.env"])

@@ -146,7 +146,7 @@ def test_backup_to_the_controller_continues_with_a_warning(snapshot, record, cod
     action._execute_module = lambda **_given: {"snapshot": metadata, "rehearsed": False, "damaged_members": []}
     arguments = {"staging": str(snapshot), "dest": str(snapshot.parent), "keep": 1}
     with mock.patch.object(etcd_backup, "Display") as display:
-        result = action._back_up(etcd_backup._parse(arguments), {})
+        result = action._back_up(etcd_backup._parse_arguments(arguments), {})
     assert set(snapshot.parent.glob("*.db")) - {Path(result["snapshot"]["path"])} == {snapshot}
     assert_reported(*display().warning.call_args.args, code, record)
 
@@ -207,7 +207,7 @@ def test_unusable_lease_is_never_changed(stored, name, state, check_mode, code):
         assert run.refusal == code
         assert str(path) in run.message
     # The action plugin neither waits nor turns the refusal into a warning.
-    action = mock.Mock(_task=mock.Mock(check_mode=check_mode), _try=mock.Mock(side_effect=[run.json]))
+    action = mock.Mock(_task=mock.Mock(check_mode=check_mode), _request_lease=mock.Mock(side_effect=[run.json]))
     assert etcd_host_lease.ActionModule._take_or_wait(action, {}) == run.json
 
 

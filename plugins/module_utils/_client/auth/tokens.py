@@ -9,7 +9,7 @@ import time
 import typing as t
 
 from .. import errors, responses, rpcs
-from ..transport import Fields, Transport, failure
+from ..transport import Fields, Transport, call_error
 from .login import Login
 
 if t.TYPE_CHECKING:
@@ -82,7 +82,7 @@ class Tokens:
                         "the member did not recognize the auth token in time, so it is disconnected from the leader "
                         "or far behind"
                     )
-                    raise failure(errors.TIMEOUT, rpc, self._url, reason, sent=False) from error
+                    raise call_error(errors.TIMEOUT, rpc, self._url, reason, sent=False) from error
                 if not self.login.is_fresh(token):
                     raise
             time.sleep(_RETRY_SECONDS)

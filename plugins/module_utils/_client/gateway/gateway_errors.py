@@ -10,7 +10,7 @@ import typing as t
 from ..._core.refusals import terms
 from .. import errors, server_errors
 from ..net.tcp import TIMED_OUT, error_text
-from ..transport import Fields, failure
+from ..transport import Fields, call_error
 from .http1 import NotHttp, Response
 
 if t.TYPE_CHECKING:
@@ -34,25 +34,25 @@ _USE_GRPC = "Use transport auto, which falls back to gRPC."
 def transport_error(rpc: Rpc, url: str, error: Exception) -> errors.EtcdError:
     """Returns the error for a request that failed before the response was complete."""
     if isinstance(error, TIMED_OUT):
-        return failure(errors.TIMEOUT, rpc, url, "connected, but timed out waiting for a complete response")
+        return call_error(errors.TIMEOUT, rpc, url, "connected, but timed out waiting for a complete response")
     if isinstance(error, NotHttp):
-        return failure(
+        return call_error(
             errors.NOT_ETCD,
             rpc,
             url,
             f"the response is not HTTP: {error_text(error)}",
             next_step="Check the port: etcd's default is 2379.",
         )
-    return failure(errors.CONNECTION_REFUSED, rpc, url, f"the connection was lost: {error_text(error)}")
+    return call_error(errors.CONNECTION_REFUSED, rpc, url, f"the connection was lost: {error_text(error)}")
 
 
-def refused(rpc: Rpc, address: Address, fields: Fields) -> errors.EtcdError:
+def json_response_error(rpc: Rpc, address: Address, fields: Fields) -> errors.EtcdError:
     """Converts an error response of etcd's JSON gateway to an EtcdError."""
     url = address.url
     code = fields.get("code")
     message = fields.get("error") or fields.get("message")
     if not isinstance(code, int) or not isinstance(message, str):
-        return failure(errors.NOT_ETCD, rpc, url, "the response is JSON, but not from etcd")
+        return call_error(errors.NOT_ETCD, rpc, url, "the response is JSON, but not from etcd")
     message = message[:_MAX_MESSAGE_LENGTH]
     if code == server_errors.NOT_FOUND and message == NOT_FOUND:
         return _unimplemented_error(rpc, url, message)
@@ -61,29 +61,29 @@ def refused(rpc: Rpc, address: Address, fields: Fields) -> errors.EtcdError:
             "etcd's gateway cannot reach its own server, whose certificate is probably not valid for client "
             f"authentication: {message}"
         )
-        return failure(
+        return call_error(
             errors.TRANSPORT_UNAVAILABLE, rpc, url, reason, sent=False, server_message=message, next_step=_USE_GRPC
         )
     return server_errors.from_status(rpc.attempt, url, code, message)
 
 
-def not_json(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.EtcdError:
+def non_json_response_error(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.EtcdError:
     """Returns the error for a response that is not JSON."""
     message = content[:_MAX_MESSAGE_LENGTH].decode("utf-8", "replace").strip()
     if response.status == 404 and message == NOT_FOUND:
         return _unimplemented_error(rpc, url, message)
     if _COMMON_NAME in message:
         reason = f"etcd's gateway rejects client certificates with a common name: {message}"
-        return failure(
+        return call_error(
             errors.TRANSPORT_UNAVAILABLE, rpc, url, reason, sent=False, server_message=message, next_step=_USE_GRPC
         )
     if _PLAINTEXT_AT_TLS_PORT in message:
-        return failure(
+        return call_error(
             errors.TLS_ERROR, rpc, url, f"this port uses TLS ({message})", sent=False, next_step=terms.USE_HTTPS
         )
     if response.status == _HTTP_MISDIRECTED_REQUEST and "etcd" in message:
         next_step = "Add the host to etcd's --host-whitelist, or use an address that is in it."
-        return failure(
+        return call_error(
             errors.SERVER_ERROR,
             rpc,
             url,
@@ -94,17 +94,17 @@ def not_json(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.E
         )
     summary = f"HTTP {response.status} {response.reason:.100}, {response.content_type:.100}, not etcd's JSON"
     next_step = "Check that the endpoint is etcd's client port and that no proxy is in between."
-    return failure(errors.NOT_ETCD, rpc, url, summary, next_step=next_step)
+    return call_error(errors.NOT_ETCD, rpc, url, summary, next_step=next_step)
 
 
-def gateway_disabled(rpc: Rpc, url: str) -> errors.EtcdError:
+def gateway_disabled_error(rpc: Rpc, url: str) -> errors.EtcdError:
     reason = "etcd's gateway is disabled (--enable-grpc-gateway=false)"
-    return failure(errors.TRANSPORT_UNAVAILABLE, rpc, url, reason, sent=False, next_step=_USE_GRPC)
+    return call_error(errors.TRANSPORT_UNAVAILABLE, rpc, url, reason, sent=False, next_step=_USE_GRPC)
 
 
 def _unimplemented_error(rpc: Rpc, url: str, message: str) -> errors.EtcdError:
     reason = f"the gateway of this etcd version does not support this call ({message})"
-    return failure(errors.UNIMPLEMENTED, rpc, url, reason, sent=False, server_message=message, next_step=_USE_GRPC)
+    return call_error(errors.UNIMPLEMENTED, rpc, url, reason, sent=False, server_message=message, next_step=_USE_GRPC)
 
 
 def _is_backend_connect_error(rpc: Rpc, code: int, message: str) -> bool:

@@ -15,8 +15,8 @@ from ..endpoint import Blob
 from ..net.open_socket import closed_without_response, open_connection
 from ..net.tcp import TIMED_OUT
 from ..responses import PARSE_ERRORS
-from ..transport import failure
-from .gateway_errors import not_json, refused, transport_error
+from ..transport import call_error
+from .gateway_errors import json_response_error, non_json_response_error, transport_error
 from .http1 import HttpConnection, NotHttp
 
 if t.TYPE_CHECKING:
@@ -29,7 +29,7 @@ _MAX_LINE_BYTES = 4 * 1024 * 1024
 _BLOB = b'"blob":'
 
 
-def blobs(
+def snapshot_chunks(
     rpc: Rpc, address: Address, connection: Connection, idle_timeout: float, token: str | None
 ) -> t.Iterator[Blob]:
     """Yields the chunks of a snapshot from the JSON gateway, over a dedicated connection. Raises EtcdError."""
@@ -43,12 +43,14 @@ def blobs(
         try:
             response = http.exchange("POST", "/v3" + rpc.path, headers, b"{}")
             if response.content_type != "application/json":
-                raise not_json(rpc, address.url, response, response.read(_MAX_LINE_BYTES))
+                raise non_json_response_error(rpc, address.url, response, response.read(_MAX_LINE_BYTES))
             for line in _split_lines(response.iter_body()):
                 yield _parse_blob(rpc, address, line)
                 http.deadline = time.monotonic() + idle_timeout
         except TIMED_OUT as error:
-            raise failure(errors.TIMEOUT, rpc, address.url, f"no data received for {idle_timeout:g} seconds") from error
+            raise call_error(
+                errors.TIMEOUT, rpc, address.url, f"no data received for {idle_timeout:g} seconds"
+            ) from error
         except (OSError, NotHttp) as error:
             if isinstance(error, OSError) and not http.has_responded:
                 raise closed_without_response(rpc, address, connection, error) from error
@@ -91,11 +93,11 @@ def _parse_blob(rpc: Rpc, address: Address, line: bytes) -> Blob:
             raise _stream_error(address, rpc, fields["error"])
         return Blob(binascii.a2b_base64(line[start:end]), int(fields["result"].get("remaining_bytes", 0)))
     except PARSE_ERRORS as error:
-        raise failure(errors.NOT_ETCD, rpc, address.url, f"the response is not from etcd: {error}") from error
+        raise call_error(errors.NOT_ETCD, rpc, address.url, f"the response is not from etcd: {error}") from error
 
 
 def _stream_error(address: Address, rpc: Rpc, fields: t.Any) -> errors.EtcdError:
     """Converts the JSON error object that ends a stream to an EtcdError."""
     # The newer gateway in etcd 3.6 has another name for the code field.
     code = fields.get("grpc_code", fields.get("code"))
-    return refused(rpc, address, {"code": code, "message": fields.get("message")})
+    return json_response_error(rpc, address, {"code": code, "message": fields.get("message")})

@@ -12,7 +12,7 @@ from __future__ import annotations
 import io
 import typing as t
 
-from ..net.tcp import remaining
+from ..net.tcp import seconds_until
 
 if t.TYPE_CHECKING:
     import socket
@@ -78,7 +78,7 @@ class HttpConnection:
         lines += ["{}: {}".format(*header) for header in headers.items()]
         if body is not None:
             lines.append(f"Content-Length: {len(body)}")
-        self._sock.settimeout(remaining(self.deadline))
+        self._sock.settimeout(seconds_until(self.deadline))
         self._sock.sendall("\r\n".join(lines + ["", ""]).encode("latin-1") + (body or b""))
         return self._read_response()
 
@@ -87,7 +87,7 @@ class HttpConnection:
         self._sock.close()
 
     def read_into(self, buffer: memoryview) -> int:
-        self._sock.settimeout(remaining(self.deadline))
+        self._sock.settimeout(seconds_until(self.deadline))
         count = self._sock.recv_into(buffer)
         self.has_responded = self.has_responded or count > 0
         return count

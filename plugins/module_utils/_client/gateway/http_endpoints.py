@@ -13,10 +13,10 @@ import re
 import typing as t
 
 from ..._core.state.model import EndpointHealth, EndpointMetrics, Histogram, Reading
-from ..._formats.prometheus_text import Sample, samples
+from ..._formats.prometheus_text import Sample, parse_samples
 from .. import errors
 from ..rpcs import HTTP_ENDPOINTS
-from ..transport import failure
+from ..transport import call_error
 from .http_session import MAX_MESSAGE_LENGTH, HttpSession
 
 if t.TYPE_CHECKING:
@@ -46,9 +46,9 @@ def fetch_health(url: str, connection: Connection, timeout: float) -> EndpointHe
     with HttpSession(url, connection, timeout) as session:
         versions = session.json("/version")
         if not versions:
-            raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, url, "/version is not served")
+            raise call_error(errors.NOT_ETCD, HTTP_ENDPOINTS, url, "/version is not served")
         failed_checks = tuple(_FAILED_CHECK.findall(session.text(_READY)))
-        known_peers = [sample for sample in samples(session.read("/metrics"), (_KNOWN_PEERS,)) if sample.value]
+        known_peers = [sample for sample in parse_samples(session.read("/metrics"), (_KNOWN_PEERS,)) if sample.value]
         return EndpointHealth(
             url,
             version=_version_field(versions, "etcdserver"),
@@ -66,7 +66,7 @@ def fetch_metrics(url: str, connection: Connection, timeout: float, with_version
         content = session.read("/metrics")
         cluster_version = _cluster_version(session) if with_version else ""
     names = (_FEATURE, _QUOTA, _FSYNCS, _COMMITS, _ROUND_TRIPS, _LEADERS, _STARTED, _SERVER_ID)
-    metrics = [sample for sample in samples(content, names) if 0 <= sample.value < _INT64_LIMIT]
+    metrics = [sample for sample in parse_samples(content, names) if 0 <= sample.value < _INT64_LIMIT]
     features = [sample for sample in metrics if sample.name == _FEATURE]
     values = {sample.name: int(sample.value) for sample in metrics}
     round_trips = _histograms(metrics, _ROUND_TRIPS)
@@ -116,7 +116,7 @@ def fetch_process_metrics(url: str, connection: Connection, timeout: float) -> R
     """Reads the member ID (0 if unknown), start time and allocation count of an etcd process. Raises EtcdError."""
     with HttpSession(url, connection, timeout) as session:
         content = session.read("/metrics")
-        metrics = {sample.name: sample for sample in samples(content, (_SERVER_ID, _STARTED, _ALLOCATIONS))}
+        metrics = {sample.name: sample for sample in parse_samples(content, (_SERVER_ID, _STARTED, _ALLOCATIONS))}
     started_at = metrics[_STARTED].value if _STARTED in metrics else None
     counters = (metrics[_ALLOCATIONS].value,) if _ALLOCATIONS in metrics else ()
     return Reading(_member_id(metrics.values()), state=started_at, counters=counters)

@@ -14,7 +14,7 @@ from ..net.addresses import parse_endpoint
 from ..net.open_socket import open_connection
 from ..net.tcp import TIMED_OUT, error_text
 from ..rpcs import HTTP_ENDPOINTS
-from ..transport import failure
+from ..transport import call_error
 from .http1 import HttpConnection, NotHttp
 
 if t.TYPE_CHECKING:
@@ -49,7 +49,7 @@ class HttpSession:
         except (ValueError, RecursionError):
             document = None
         if not isinstance(document, dict):
-            raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"the response to {path} is not from etcd")
+            raise call_error(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"the response to {path} is not from etcd")
         return document
 
     def text(self, path: str) -> str:
@@ -61,11 +61,11 @@ class HttpSession:
             response = self._open().exchange("GET", path, {"Accept": "*/*"})
             content = response.read(_MAX_BODY_BYTES)
         except TIMED_OUT as error:
-            raise failure(
+            raise call_error(
                 errors.TIMEOUT, HTTP_ENDPOINTS, self._url, f"timed out waiting for a complete response to {path}"
             ) from error
         except (OSError, NotHttp) as error:
-            raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"{path}: {error_text(error)}") from error
+            raise call_error(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"{path}: {error_text(error)}") from error
         return content if response.status in (200, 503) else b""
 
     def _open(self) -> HttpConnection:

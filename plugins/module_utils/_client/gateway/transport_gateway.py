@@ -15,7 +15,13 @@ from ..net.open_socket import closed_without_response, open_connection
 from ..net.tcp import TIMED_OUT
 from ..rpcs import Rpc
 from ..transport import MAX_RESPONSE_BYTES, SERVER_TIMEOUT_FRACTION, Fields, Transport
-from .gateway_errors import NOT_FOUND, gateway_disabled, not_json, refused, transport_error
+from .gateway_errors import (
+    NOT_FOUND,
+    gateway_disabled_error,
+    json_response_error,
+    non_json_response_error,
+    transport_error,
+)
 from .http1 import HttpConnection, NotHttp, Response
 
 if t.TYPE_CHECKING:
@@ -124,9 +130,9 @@ class GatewayTransport(Transport):
         """Returns the JSON fields of a successful response. Raises EtcdError for any other response."""
         fields = _decode_json_object(content) if _is_json(response) else None
         if fields is None:
-            raise not_json(rpc, self.url, response, content)
+            raise non_json_response_error(rpc, self.url, response, content)
         if response.status != 200:
-            raise refused(rpc, self._address, fields)
+            raise json_response_error(rpc, self._address, fields)
         return fields
 
     def _no_gateway_error(self, rpc: Rpc, deadline: float) -> errors.EtcdError:
@@ -135,8 +141,8 @@ class GatewayTransport(Transport):
         response = self._exchange(rpc, "GET", "/version", None, {"Accept": "application/json"}, deadline)
         content = self._read_body(rpc, response)
         if response.status == 200 and "etcdserver" in (_decode_json_object(content) or ()):
-            return gateway_disabled(rpc, self.url)
-        return not_json(rpc, self.url, response, content)
+            return gateway_disabled_error(rpc, self.url)
+        return non_json_response_error(rpc, self.url, response, content)
 
 
 def _encode(request: Fields) -> bytes:

@@ -12,7 +12,7 @@ from ..._formats import wire_format
 from .. import errors, server_errors
 from ..net.open_socket import closed_without_response
 from ..net.tcp import TIMED_OUT, error_text
-from ..transport import Fields, failure
+from ..transport import Fields, call_error
 from .http2 import CANCEL, Http2Call, NotHttp2, Reset
 
 if t.TYPE_CHECKING:
@@ -125,7 +125,7 @@ class GrpcCall:
         return NotGrpc(f"the response is not gRPC: HTTP status {self.http.headers.get(':status', 'unknown')}")
 
     def _failure(self, code: str, reason: str) -> errors.EtcdError:
-        return failure(code, self._rpc, self._address.url, reason)
+        return call_error(code, self._rpc, self._address.url, reason)
 
 
 def _messages(chunks: t.Iterable[bytes]) -> t.Iterator[bytes]:

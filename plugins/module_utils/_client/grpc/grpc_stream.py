@@ -12,7 +12,7 @@ from .. import errors
 from ..endpoint import Blob
 from ..net.open_socket import open_connection
 from ..net.tcp import TIMED_OUT
-from ..transport import failure
+from ..transport import call_error
 from .grpc_call import GrpcCall
 
 if t.TYPE_CHECKING:
@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
     from ..rpcs import Rpc
 
 
-def blobs(
+def snapshot_chunks(
     rpc: Rpc, address: Address, connection: Connection, idle_timeout: float, token: str | None
 ) -> t.Iterator[Blob]:
     """Yields the chunks of a snapshot over gRPC. Raises EtcdError, or NotGrpc before the first chunk."""
@@ -32,4 +32,6 @@ def blobs(
                 yield Blob(fields.get("blob", b""), fields.get("remaining_bytes", 0))
                 call.http.deadline = time.monotonic() + idle_timeout
         except TIMED_OUT as error:
-            raise failure(errors.TIMEOUT, rpc, address.url, f"no data received for {idle_timeout:g} seconds") from error
+            raise call_error(
+                errors.TIMEOUT, rpc, address.url, f"no data received for {idle_timeout:g} seconds"
+            ) from error

@@ -15,9 +15,9 @@ from ..._formats.pki.tls_files import BUNDLE, CERTIFICATE, KEY
 from .. import errors
 from ..net import tls
 from ..net.open_socket import open_connection
-from ..net.tcp import TIMED_OUT, open_tcp, remaining
+from ..net.tcp import TIMED_OUT, open_tcp, seconds_until
 from ..rpcs import Rpc
-from ..transport import failure
+from ..transport import call_error
 
 if t.TYPE_CHECKING:
     from ..endpoint import Connection
@@ -38,7 +38,9 @@ def credentials(
             return grpc.ssl_channel_credentials(pinned, key, certificate), (("grpc.ssl_target_name_override", name),)
         return grpc.ssl_channel_credentials(_trusted_roots(connection), key, certificate), ()
     except tls.TlsSettingsError as error:
-        raise failure(errors.TLS_ERROR, rpc, address.url, str(error), sent=False, next_step=error.next_step) from error
+        raise call_error(
+            errors.TLS_ERROR, rpc, address.url, str(error), sent=False, next_step=error.next_step
+        ) from error
 
 
 def _client_identity(connection: Connection) -> tuple[bytes | None, bytes | None]:
@@ -94,16 +96,16 @@ def _certificate_name(rpc: Rpc, pem: str, address: Address, connection: Connecti
     context.load_verify_locations(cadata=pem)
     try:
         with open_tcp(address.host, address.port, deadline) as sock:
-            sock.settimeout(remaining(deadline))
+            sock.settimeout(seconds_until(deadline))
             with tls.handshake(sock, address, context) as tls_sock:
                 certificate = tls_sock.getpeercert() or {}
     except TIMED_OUT as error:
-        raise failure(
+        raise call_error(
             errors.TIMEOUT, rpc, address.url, "connected, but the TLS handshake timed out", sent=False
         ) from error
     except OSError as error:
         reason = f"gRPC cannot use the server's certificate, even with validate_certs false: {error}"
-        raise failure(
+        raise call_error(
             errors.TLS_ERROR,
             rpc,
             address.url,

@@ -10,7 +10,7 @@ import io
 import struct
 import typing as t
 
-from ..net.tcp import remaining
+from ..net.tcp import seconds_until
 from . import hpack
 
 if t.TYPE_CHECKING:
@@ -88,7 +88,7 @@ class Http2Call(io.RawIOBase):
         return True
 
     def readinto(self, buffer: memoryview) -> int:  # type: ignore[override]
-        self._sock.settimeout(remaining(self.deadline))
+        self._sock.settimeout(seconds_until(self.deadline))
         return self._sock.recv_into(buffer)
 
     def request(self, headers: t.Iterable[tuple[str, str]], content: bytes) -> None:
@@ -192,7 +192,7 @@ class Http2Call(io.RawIOBase):
             self._send(*frames)
 
     def _send(self, *frames: bytes) -> None:
-        self._sock.settimeout(remaining(self.deadline))
+        self._sock.settimeout(seconds_until(self.deadline))
         self._sock.sendall(b"".join(frames))
 
 

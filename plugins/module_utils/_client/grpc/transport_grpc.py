@@ -14,10 +14,10 @@ import warnings
 
 from ..._formats import wire_format
 from .. import errors, server_errors
-from ..net.open_socket import closed_without_response, not_connected, open_connection
+from ..net.open_socket import closed_without_response, connect_error, open_connection
 from ..net.tcp import ConnectTimeout, open_tcp
 from ..rpcs import Rpc
-from ..transport import MAX_RESPONSE_BYTES, Fields, Transport, failure
+from ..transport import MAX_RESPONSE_BYTES, Fields, Transport, call_error
 
 if t.TYPE_CHECKING:
     from ..endpoint import Connection
@@ -87,7 +87,7 @@ class GrpcTransport(Transport):
         if not client.uses_secure_channel:
             client.close()
             reason = "this version of etcd3 would use a plaintext channel for an https endpoint"
-            raise failure(
+            raise call_error(
                 errors.TRANSPORT_UNAVAILABLE, rpc, self.url, reason, sent=False, next_step="Install etcd3 0.12.0."
             )
         return client
@@ -96,11 +96,11 @@ class GrpcTransport(Transport):
         """Decodes a protobuf response. Raises EtcdError `not_etcd` if it is missing or malformed."""
         if content is None:
             # The call succeeded without a response message, but etcd always sends one.
-            raise failure(errors.NOT_ETCD, rpc, self.url, "the response is not from etcd: it is missing")
+            raise call_error(errors.NOT_ETCD, rpc, self.url, "the response is not from etcd: it is missing")
         try:
             return wire_format.decode(rpc.message + "Response", content)
         except wire_format.Malformed as error:
-            raise failure(errors.NOT_ETCD, rpc, self.url, f"the response is not from etcd: {error}") from error
+            raise call_error(errors.NOT_ETCD, rpc, self.url, f"the response is not from etcd: {error}") from error
 
     def _convert_error(self, rpc: Rpc, error: t.Any, deadline: float) -> errors.EtcdError:
         """Converts a grpc.RpcError to an EtcdError. Closes the channel unless the error came from the server."""
@@ -115,7 +115,7 @@ class GrpcTransport(Transport):
         if code == server_errors.DEADLINE_EXCEEDED:
             return self._timeout_error(rpc, had_responded, message)
         if had_responded and not message.startswith(_NOT_CONNECTED):
-            return failure(errors.CONNECTION_REFUSED, rpc, self.url, f"the connection was lost: {message}")
+            return call_error(errors.CONNECTION_REFUSED, rpc, self.url, f"the connection was lost: {message}")
         return self._transport_error(rpc, message, deadline)
 
     def _timeout_error(self, rpc: Rpc, had_responded: bool, message: str) -> errors.EtcdError:
@@ -125,12 +125,12 @@ class GrpcTransport(Transport):
             try:
                 open_tcp(self._address.host, self._address.port, time.monotonic() + _PROBE_TIMEOUT).close()
             except ConnectTimeout as cause:
-                error = not_connected(rpc, self._address, cause)
+                error = connect_error(rpc, self._address, cause)
                 error.sent = True  # the call may have been sent before the network failed
                 return error
             except OSError:
                 pass
-        return failure(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response", server_message=message)
+        return call_error(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response", server_message=message)
 
     def _transport_error(self, rpc: Rpc, message: str, deadline: float) -> errors.EtcdError:
         """Diagnoses a failure with a direct connection, because gRPC gives little detail.
@@ -144,7 +144,7 @@ class GrpcTransport(Transport):
             error.sent = not message.startswith(_NOT_CONNECTED)
             return error
         if any(marker in message for marker in _NOT_HTTP2):
-            return failure(
+            return call_error(
                 errors.NOT_ETCD,
                 rpc,
                 self.url,

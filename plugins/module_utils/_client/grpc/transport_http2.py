@@ -12,7 +12,7 @@ import typing as t
 from .. import errors
 from ..net.open_socket import closed_without_response, open_connection
 from ..net.tcp import TIMED_OUT
-from ..transport import SERVER_TIMEOUT_FRACTION, Fields, Transport, failure
+from ..transport import SERVER_TIMEOUT_FRACTION, Fields, Transport, call_error
 from .grpc_call import ConnectionClosed, GrpcCall, NotGrpc
 
 if t.TYPE_CHECKING:
@@ -42,15 +42,15 @@ class Http2Transport(Transport):
             try:
                 messages = list(itertools.islice(call.responses(request, token, timeout), 2))
             except TIMED_OUT as error:
-                raise failure(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response") from error
+                raise call_error(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response") from error
             except ConnectionClosed as error:
                 raise closed_without_response(rpc, self._address, self._connection, error) from error
             except NotGrpc as error:
-                raise failure(errors.NOT_ETCD, rpc, self.url, str(error)) from error
+                raise call_error(errors.NOT_ETCD, rpc, self.url, str(error)) from error
             finally:
                 self.has_responded = call.http.has_responded
         if len(messages) != 1:
-            raise failure(errors.NOT_ETCD, rpc, self.url, "the response is not from etcd: expected one message")
+            raise call_error(errors.NOT_ETCD, rpc, self.url, "the response is not from etcd: expected one message")
         return messages[0]
 
     def close(self) -> None:

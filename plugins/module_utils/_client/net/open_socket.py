@@ -11,8 +11,8 @@ import typing as t
 from ..._core.refusals import terms
 from .. import errors
 from ..rpcs import Rpc
-from ..transport import failure
-from .tcp import TIMED_OUT, describe_connect_error, error_text, is_firewalled, open_tcp, remaining
+from ..transport import call_error
+from .tcp import TIMED_OUT, describe_connect_error, error_text, is_firewalled, open_tcp, seconds_until
 
 if t.TYPE_CHECKING:
     import socket
@@ -37,18 +37,18 @@ def open_connection(
     try:
         sock = open_tcp(address.host, address.port, deadline)
     except OSError as error:
-        raise not_connected(rpc, address, error) from error
+        raise connect_error(rpc, address, error) from error
     if not address.is_tls:
         return sock
     return _wrap_tls(rpc, sock, address, connection, deadline, protocol)
 
 
-def not_connected(rpc: Rpc, address: Address, error: OSError) -> errors.EtcdError:
+def connect_error(rpc: Rpc, address: Address, error: OSError) -> errors.EtcdError:
     """Returns the error for a failed connection attempt."""
     code = errors.TIMEOUT if isinstance(error, TIMED_OUT) else errors.CONNECTION_REFUSED
     next_step = _OPEN_PORTS if is_firewalled(error) else ""
     reason = describe_connect_error(error, address.port)
-    return failure(code, rpc, address.url, reason, sent=False, next_step=next_step)
+    return call_error(code, rpc, address.url, reason, sent=False, next_step=next_step)
 
 
 def _wrap_tls(
@@ -62,14 +62,16 @@ def _wrap_tls(
         if protocol:
             # The server aborts the handshake if it supports none of the offered protocols.
             context.set_alpn_protocols([protocol, "http/1.1"])
-        sock.settimeout(remaining(deadline))
+        sock.settimeout(seconds_until(deadline))
         return tls.handshake(sock, address, context)
     except tls.TlsSettingsError as error:
         sock.close()
-        raise failure(errors.TLS_ERROR, rpc, address.url, str(error), sent=False, next_step=error.next_step) from error
+        raise call_error(
+            errors.TLS_ERROR, rpc, address.url, str(error), sent=False, next_step=error.next_step
+        ) from error
     except TIMED_OUT as error:
         sock.close()
-        raise failure(
+        raise call_error(
             errors.TIMEOUT, rpc, address.url, "connected, but the TLS handshake timed out", sent=False
         ) from error
     except OSError as error:
@@ -78,7 +80,7 @@ def _wrap_tls(
         if tls.is_connection_closed(error) and not is_plaintext and _is_server_down(address):
             raise _connection_closed_error(rpc, address, error, sent=False) from error
         reason, next_step = tls.explain_plaintext(error) if is_plaintext else tls.explain(error, connection)
-        raise failure(errors.TLS_ERROR, rpc, address.url, reason, sent=False, next_step=next_step) from error
+        raise call_error(errors.TLS_ERROR, rpc, address.url, reason, sent=False, next_step=next_step) from error
 
 
 def _speaks_http(address: Address, deadline: float) -> bool:
@@ -88,10 +90,10 @@ def _speaks_http(address: Address, deadline: float) -> bool:
     """
     try:
         with open_tcp(address.host, address.port, deadline) as sock:
-            sock.settimeout(remaining(deadline))
+            sock.settimeout(seconds_until(deadline))
             sock.sendall(b"GET /version HTTP/1.0\r\n\r\n")
             begins_as_http = sock.recv(5) == b"HTTP/"
-            sock.settimeout(remaining(deadline))
+            sock.settimeout(seconds_until(deadline))
             return begins_as_http and b"HTTPS" not in sock.recv(4096)
     except OSError:
         return False
@@ -115,7 +117,7 @@ def _is_server_down(address: Address) -> bool:
 
 def _connection_closed_error(rpc: Rpc, address: Address, error: Exception, sent: bool) -> errors.EtcdError:
     reason = f"the server closed the connection without a response ({error_text(error)})"
-    return failure(errors.CONNECTION_REFUSED, rpc, address.url, reason, sent=sent)
+    return call_error(errors.CONNECTION_REFUSED, rpc, address.url, reason, sent=sent)
 
 
 def closed_without_response(rpc: Rpc, address: Address, connection: Connection, error: Exception) -> errors.EtcdError:
@@ -128,7 +130,9 @@ def closed_without_response(rpc: Rpc, address: Address, connection: Connection, 
         reason, next_step = tls.explain(error, connection)
         if connection.transport == "gateway" and tls.is_connection_closed(error):
             next_step += " If the port serves only gRPC, use transport auto."
-        return failure(errors.TLS_ERROR, rpc, address.url, reason, next_step=next_step)
+        return call_error(errors.TLS_ERROR, rpc, address.url, reason, next_step=next_step)
     if tls.is_tls_port(address):
-        return failure(errors.TLS_ERROR, rpc, address.url, "this port uses TLS", sent=False, next_step=terms.USE_HTTPS)
+        return call_error(
+            errors.TLS_ERROR, rpc, address.url, "this port uses TLS", sent=False, next_step=terms.USE_HTTPS
+        )
     return _connection_closed_error(rpc, address, error, sent=True)

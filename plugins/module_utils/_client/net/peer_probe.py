@@ -26,7 +26,7 @@ from ..._core.state.model import (
 )
 from ..gateway.http1 import HttpConnection, NotHttp, Response
 from .addresses import Address, InvalidEndpoint, parse_endpoint
-from .tcp import TIMED_OUT, describe_connect_error, error_text, open_tcp, remaining
+from .tcp import TIMED_OUT, describe_connect_error, error_text, open_tcp, seconds_until
 
 if t.TYPE_CHECKING:
     import socket
@@ -115,7 +115,7 @@ def _wrap_tls(sock: socket.socket, address: Address, connection: Connection, dea
     from . import tls  # pylint: disable=import-outside-toplevel
 
     try:
-        sock.settimeout(remaining(deadline))
+        sock.settimeout(seconds_until(deadline))
         return tls.handshake(sock, address, tls.client_context(connection))
     except tls.TlsSettingsError as error:
         raise _Unverified(f"the TLS options cannot be used, so its certificate was not checked: {error}") from error

@@ -47,7 +47,7 @@ def error_text(error: Exception) -> str:
     return str(error) or type(error).__name__
 
 
-def remaining(deadline: float) -> float:
+def seconds_until(deadline: float) -> float:
     """Returns the seconds until the time.monotonic() deadline. Raises socket.timeout if it has passed."""
     left = deadline - time.monotonic()
     if left <= 0:
@@ -69,7 +69,7 @@ def open_tcp(
         sock = socket.socket(family, kind, protocol)
         try:
             # Each address that is left gets an equal share of the time.
-            sock.settimeout(remaining(deadline) / (len(addresses) - index))
+            sock.settimeout(seconds_until(deadline) / (len(addresses) - index))
             listener = own_listener(address[0]) if own_listener else ""
             if listener:
                 sock.bind((address[0], 0, *address[2:]))
@@ -119,7 +119,7 @@ def _resolve_name(host: str, port: int, deadline: float) -> list[t.Any]:
     # The system resolver has no timeout parameter, so it runs in a thread that is abandoned at the deadline.
     thread = threading.Thread(target=look_up, daemon=True)
     thread.start()
-    thread.join(remaining(deadline))
+    thread.join(seconds_until(deadline))
     if not outcome:
         raise socket.timeout(f"timed out resolving {host}")
     if isinstance(outcome[0], OSError):

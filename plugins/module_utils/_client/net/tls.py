@@ -18,7 +18,7 @@ import typing as t
 from ..._core.refusals import terms
 from ..._core.refusals.advice import FOREIGN, Advice, Text, advise, wording
 from ..._formats.pki import pem
-from ..._formats.pki.tls_files import BUNDLE, CERTIFICATE, KEY, contents
+from ..._formats.pki.tls_files import BUNDLE, CERTIFICATE, KEY, required_blocks
 from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificates
 from .tls_loading import load_cas, load_identity
 
@@ -59,7 +59,7 @@ def read_pem(path: str, option: str, kind: str) -> list[pem.Block]:
     try:
         if kind == BUNDLE:
             return pem.certificates(data)
-        return contents(data, kind)
+        return required_blocks(data, kind)
     except pem.PemError as error:
         next_step = _option_advice(option, _PEM_KEY if kind == KEY else _PEM_CERTIFICATES)
         raise TlsSettingsError(f"{_FILES[option]} {path} {error}", next_step) from error

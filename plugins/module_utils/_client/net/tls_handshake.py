@@ -15,7 +15,7 @@ from ..endpoint import Connection
 from ..grpc.http2 import CLIENT_PREFACE, is_server_preface
 from . import tls
 from .addresses import Address, parse_endpoint
-from .tcp import TIMED_OUT, describe_connect_error, error_text, open_tcp, remaining
+from .tcp import TIMED_OUT, describe_connect_error, error_text, open_tcp, seconds_until
 
 NO_RESPONSE = "it did not respond in time"
 # Enough to recognize an HTTP/1 status line or an HTTP/2 SETTINGS frame.
@@ -91,11 +91,11 @@ def _try_handshake(
         except OSError as error:
             return HandshakeResult(url, problem=describe_connect_error(error, address.port), is_unreachable=True)
         with plain:
-            plain.settimeout(remaining(deadline))
+            plain.settimeout(seconds_until(deadline))
             with tls.handshake(plain, address, context) as tls_sock:
                 certificate = _server_certificate(tls_sock)
                 # With TLS 1.3, a client learns that its certificate was rejected only on the first read.
-                tls_sock.settimeout(remaining(deadline))
+                tls_sock.settimeout(seconds_until(deadline))
                 if _server_responds(tls_sock, http2):
                     return HandshakeResult(url, certificate)
                 return HandshakeResult(url, certificate, "it closed the connection without a response")

@@ -61,7 +61,7 @@ def _prefix_range(prefix: bytes) -> tuple[bytes, bytes]:
     return prefix, stem[:-1] + bytes((stem[-1] + 1,))
 
 
-def merged(permissions: t.Iterable[Permission]) -> tuple[Permission, ...]:
+def merge_permissions(permissions: t.Iterable[Permission]) -> tuple[Permission, ...]:
     """Returns one permission for each key range, sorted. Read and write access add up, as they do in etcd."""
     access: dict[tuple[bytes, bytes], str] = {}
     for permission in permissions:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import typing as t
 
-from .permissions import READWRITE, merged, permission_data
+from .permissions import READWRITE, merge_permissions, permission_data
 from .plan import ROOT, AccessPlan, AccessStep, lockout
 
 if t.TYPE_CHECKING:
@@ -57,7 +57,7 @@ def plan_role(state: Role, goal: RoleGoal) -> AccessPlan | Refusal:
 
 def _permission_steps(state: Role, goal: RoleGoal) -> list[AccessStep]:
     """Returns the grants and revocations that give a role its desired permissions."""
-    current = {permission.span: permission for permission in merged(state.permissions)}
+    current = {permission.span: permission for permission in merge_permissions(state.permissions)}
     wanted = {permission.span: permission for permission in expected_role(state, goal).permissions}
     added = [wanted[span] for span in wanted if span not in current]
     changed = [wanted[span] for span in wanted if span in current and current[span] != wanted[span]]
@@ -81,12 +81,15 @@ def expected_role(state: Role, goal: RoleGoal) -> Role:
     if not goal.is_present:
         return state._replace(exists=False, permissions=())
     kept = state.permissions if goal.append or goal.permissions is None else ()
-    return state._replace(exists=True, permissions=merged((*kept, *(goal.permissions or ()))))
+    return state._replace(exists=True, permissions=merge_permissions((*kept, *(goal.permissions or ()))))
 
 
 def role_text(name: str, state: Role) -> str:
     """Returns a role and its permissions as one side of a diff; empty if the role does not exist."""
     if not state.exists:
         return ""
-    entries = (json.dumps(permission_data(permission), ensure_ascii=False) for permission in merged(state.permissions))
+    entries = (
+        json.dumps(permission_data(permission), ensure_ascii=False)
+        for permission in merge_permissions(state.permissions)
+    )
     return f"role: {name}\n" + "".join(f"permission: {entry}\n" for entry in entries)

@@ -24,7 +24,7 @@ def target_time(until: str) -> float | None:
     return unix_time(until)
 
 
-def resolve(until: str, archive: ArchiveData | None) -> str | Refusal:
+def resolve_restore_target(until: str, archive: ArchiveData | None) -> str | Refusal:
     """Converts a restore target to `end` or a Raft index. Refuses a time that the archive does not cover."""
     time = target_time(until)
     if time is None:

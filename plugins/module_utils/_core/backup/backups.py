@@ -94,13 +94,13 @@ def _job_findings(backups: HostBackups) -> t.Iterator[Finding]:
         yield Finding("job_overdue", message, "Check the backup service's log.", backups.host)
 
 
-def newest_of(hosts: t.Iterable[HostBackups]) -> HostBackups | None:
+def host_with_newest_backup(hosts: t.Iterable[HostBackups]) -> HostBackups | None:
     """Returns the status of the host with the newest backup, or None if no host has a backup."""
     with_backup = (host for host in hosts if host.taken_at)
     return max(with_backup, key=lambda host: host.taken_at, default=None)
 
 
-def continuing(backup: HostBackups, wals: t.Iterable[WalSpan]) -> list[str]:
+def members_with_wal_since(backup: HostBackups, wals: t.Iterable[WalSpan]) -> list[str]:
     """Returns the names of the members whose WAL reaches back to the backup."""
     index = -1 if backup.raft_index is None else backup.raft_index
     return [wal.member for wal in wals if wal.cluster_id == backup.cluster_id and wal.start <= index <= wal.end]
@@ -108,7 +108,7 @@ def continuing(backup: HostBackups, wals: t.Iterable[WalSpan]) -> list[str]:
 
 def _replay_lines(backup: HostBackups, wals: t.Sequence[WalSpan]) -> list[str]:
     """Returns lines that say whether a restore could replay the writes since the backup; none if that is unknown."""
-    members = continuing(backup, wals)
+    members = members_with_wal_since(backup, wals)
     if members:
         return wrap(f"The WAL reaches back to it on {', '.join(members)}, so a restore can replay later writes.")
     if not wals or backup.raft_index is None:
@@ -116,9 +116,9 @@ def _replay_lines(backup: HostBackups, wals: t.Sequence[WalSpan]) -> list[str]:
     return ["No WAL that was read reaches back to it, so a restore would lose later writes."]
 
 
-def newest_backup(hosts: t.Iterable[HostBackups]) -> str:
+def describe_newest_backup(hosts: t.Iterable[HostBackups]) -> str:
     """Describes the newest backup across all hosts; empty if there is none."""
-    newest = newest_of(hosts)
+    newest = host_with_newest_backup(hosts)
     if newest is None:
         return ""
     return f"The newest backup is from {_format_time(newest.taken_at)} on {newest.host}, {size_text(newest.size)}."
@@ -126,8 +126,8 @@ def newest_backup(hosts: t.Iterable[HostBackups]) -> str:
 
 def backup_summary(hosts: t.Sequence[HostBackups], wals: t.Sequence[WalSpan] = ()) -> list[str]:
     """Returns report lines about the newest backup and the latest successful restore rehearsal."""
-    lines = [newest_backup(hosts)]
-    newest = newest_of(hosts)
+    lines = [describe_newest_backup(hosts)]
+    newest = host_with_newest_backup(hosts)
     if newest and newest.path:
         lines += [f"  {newest.path}", *_replay_lines(newest, wals)]
     last_rehearsed = max(hosts, key=lambda host: host.rehearsed_at, default=None)
@@ -153,7 +153,7 @@ def backups_on(host_info: t.Mapping[str, t.Any]) -> t.Iterator[HostBackups]:
         status = {**status, "newest": None, "rehearsed": None}
     # The timer stops with its member, and a stopped member is reported separately.
     is_on = status["active"] or not host["running"]
-    yield from_status(host["name"], status)._replace(is_on=is_on, is_late=status["late"])
+    yield backups_from_status(host["name"], status)._replace(is_on=is_on, is_late=status["late"])
 
 
 def _is_of_other_cluster(snapshot: t.Mapping[str, t.Any], host: t.Mapping[str, t.Any]) -> bool:
@@ -168,7 +168,7 @@ def _is_of_other_cluster(snapshot: t.Mapping[str, t.Any], host: t.Mapping[str, t
     )
 
 
-def from_status(host: str, status: t.Mapping[str, t.Any]) -> HostBackups:
+def backups_from_status(host: str, status: t.Mapping[str, t.Any]) -> HostBackups:
     """Returns a host's backup status, from the fields of the backup job's status file."""
     newest = status["newest"] or {}
     rehearsed = status.get("rehearsed") or {}

@@ -71,7 +71,7 @@ def age_missing(machine: str, cause: str) -> Refusal:
     )
 
 
-def not_encrypted(machine: str, cause: str) -> Refusal:
+def encryption_failed(machine: str, cause: str) -> Refusal:
     """Returns the refusal for a backup that age has failed to encrypt."""
     return Refusal(
         codes.ENCRYPTION_FAILED,

@@ -13,7 +13,7 @@ import typing as t
 
 from ..records.snapshots import Bundle, LogData
 from ..refusals import refusal as codes
-from ..refusals.advice import joined
+from ..refusals.advice import join_advice
 from ..refusals.refusal import Refusal
 from ..state.quorum import Quorum
 
@@ -72,7 +72,7 @@ class Choice(t.NamedTuple):
     bundle: Bundle | None = None
 
 
-def choose(
+def choose_replay(
     backup: Backup, logs: t.Sequence[tuple[str, LogData]], until: str, again: bool, archived: t.Sequence[Candidate] = ()
 ) -> Choice | Refusal:
     """Chooses the last entry to replay on top of a backup, and the hosts that can provide the entries.
@@ -181,7 +181,7 @@ def _not_committed(index: int, committed: int) -> Refusal:
     )
 
 
-def incomplete(start: int, last_index: int, problem: str) -> Refusal:
+def wal_incomplete(start: int, last_index: int, problem: str) -> Refusal:
     """Returns the refusal for a WAL that lacks some of the entries after `start`, up to `last_index`."""
     message = f"the WAL does not have the entries {start + 1} to {last_index}: {problem}"
     return Refusal(codes.WAL_INCOMPLETE, message, f"Set etcd_cluster_restore_from to a newer backup. {_WITHOUT_REPLAY}")
@@ -197,7 +197,7 @@ def other_history(directory: str, difference: str) -> Refusal:
     )
 
 
-def none_usable(refusals: t.Sequence[tuple[str, Refusal]], choice: Choice, start: int) -> Refusal:
+def no_usable_wal(refusals: t.Sequence[tuple[str, Refusal]], choice: Choice, start: int) -> Refusal:
     """Combines the refusals of all hosts that failed to replay their WAL. `start` is the backup's last entry."""
     message = ".\n".join(f"on {host}, {refusal.message}" for host, refusal in refusals)
     steps = list(dict.fromkeys(refusal.next_step for _host, refusal in refusals))
@@ -207,4 +207,4 @@ def none_usable(refusals: t.Sequence[tuple[str, Refusal]], choice: Choice, start
         until = f"-e etcd_cluster_restore_until={fallbacks[0].committed}"
         steps.insert(0, f"The {fallbacks[0].label} ends earlier. To lose the later writes, use {until}.")
     _host, first_refusal = refusals[0]
-    return Refusal(first_refusal.code, message, joined(" ", steps))
+    return Refusal(first_refusal.code, message, join_advice(" ", steps))

@@ -13,7 +13,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..identity.clusters import Evidence, identify
+from ..identity.clusters import Evidence, identify_clusters
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise, in_order
@@ -135,7 +135,7 @@ def recover(cluster: Cluster | None, hosts: t.Sequence[SurvivingData], consent: 
     """Plans how to regain quorum. `cluster` is None if no member responds."""
     if cluster is not None and cluster.has_quorum:
         return _plan_with_quorum(cluster, hosts, consent)
-    assessment = assess(hosts, consent.survivor)
+    assessment = assess_survivors(hosts, consent.survivor)
     if isinstance(assessment, Refusal):
         return assessment
     named = _find_host(assessment.candidates, consent.survivor)
@@ -165,7 +165,7 @@ def _find_host(hosts: t.Sequence[SurvivingData], name: str) -> SurvivingData | N
     return next((host for host in hosts if host.name == name), None)
 
 
-def assess(hosts: t.Sequence[SurvivingData], survivor: str = "") -> Assessment | Refusal:
+def assess_survivors(hosts: t.Sequence[SurvivingData], survivor: str = "") -> Assessment | Refusal:
     """Finds the host with the newest data of a cluster without quorum, and the writes that a recovery may lose.
 
     The cluster is that of `survivor` or, if no survivor is named, the only one that has data on the hosts.
@@ -176,7 +176,7 @@ def assess(hosts: t.Sequence[SurvivingData], survivor: str = "") -> Assessment |
     named = _find_host(with_data, survivor)
     if not with_data or (survivor and named is None):
         return _no_survivor(survivor, with_data, has_log=any(host.directory.last_index for host in hosts))
-    clusters = identify(map(_cluster_evidence, with_data))
+    clusters = identify_clusters(map(_cluster_evidence, with_data))
     if named is None and clusters.others:
         return clusters.refusal("Choose the host whose data to keep: " + terms.setting("survivor", "NAME"))
     cluster_id = (named or with_data[0]).directory.cluster_id
@@ -360,7 +360,7 @@ def _recovery_settings(host: SurvivingData) -> Advice:
     return settings
 
 
-def database_loss(directory: DataDirectory) -> str:
+def describe_database_loss(directory: DataDirectory) -> str:
     """Describes the data loss if the WAL cannot be replayed to its end."""
     replay = directory.replay
     revision = directory.revision
@@ -391,7 +391,7 @@ def _damaged_wal(host: SurvivingData, assessment: Assessment) -> Refusal:
     if best.has_data:
         step = f"Recover from {best.name}, whose WAL is intact: " + _recovery_settings(best)
     else:
-        loss = database_loss(host.directory)
+        loss = describe_database_loss(host.directory)
         step = f"{loss} If no other member will ever return, accept this loss: " + _recovery_settings(host)
     message = f"the WAL of {host.name} cannot be replayed to its end: {'; '.join(host.directory.damaged)}"
     return Refusal(codes.DATA_DAMAGED, message, step, before=assessment.possible_quorum())
@@ -405,7 +405,7 @@ def unusable_directory(data_dir: str, directory: DataDirectory) -> Refusal:
     offer = advise(
         "Use the data of another member, or accept a loss ({}). {}",
         terms.setting("database_only", "true"),
-        database_loss(directory),
+        describe_database_loss(directory),
     )
     return Refusal(refusal.code, refusal.message, offer)
 

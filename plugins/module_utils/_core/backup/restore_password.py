@@ -51,7 +51,7 @@ def cannot_hash() -> Refusal:
     )
 
 
-def restored_with_another(data_dir: str) -> Refusal:
+def restored_with_other_password(data_dir: str) -> Refusal:
     """Returns the refusal to resume a restore that was begun with another root password."""
     return Refusal(
         codes.ROOT_PASSWORD_UNKNOWN,

@@ -10,7 +10,7 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from .host_network import Address, HostNetwork, contains
+from .host_network import Address, HostNetwork, network_contains
 
 _SET_ADDRESS = "set etcd_cluster_address for this host"
 
@@ -64,7 +64,7 @@ def select_address(new: NewMember, network: str, peers: t.Sequence[Peer]) -> str
 def addresses_on(host: HostNetwork, network: str) -> list[Address]:
     """Returns the host's addresses on a network, which is a CIDR or an interface name."""
     if "/" in network:
-        return [address for address in host.addresses if contains(network, address.ip)]
+        return [address for address in host.addresses if network_contains(network, address.ip)]
     return [address for address in host.addresses if network in address.names]
 
 
@@ -87,7 +87,7 @@ def _address_near_peers(new: NewMember, peers: t.Sequence[Peer]) -> str | Refusa
         in_subnet = [address for address, count in peer_counts.items() if count and address.ip not in default_ips]
     if in_subnet:
         # An address with a smaller subnet than the members', such as a /32, is usually a virtual one.
-        on_link = [address for address in in_subnet if any(contains(address.subnet, ip) for ip in peer_ips)]
+        on_link = [address for address in in_subnet if any(network_contains(address.subnet, ip) for ip in peer_ips)]
         return _best_address(new, on_link or in_subnet, where)
 
     source_ips = {host.source_for(ip) for ip in peer_ips}
@@ -106,7 +106,9 @@ def _address_near_peers(new: NewMember, peers: t.Sequence[Peer]) -> str | Refusa
 def _shares_subnet(own: Address, peer: Peer) -> bool:
     """Returns whether the peer is in the subnet of this address, or the address is in the subnet of the peer."""
     subnets = [address.subnet for address in peer.host.addresses if address.ip in peer.ips]
-    return any(contains(own.subnet, ip) for ip in peer.ips) or any(contains(subnet, own.ip) for subnet in subnets)
+    return any(network_contains(own.subnet, ip) for ip in peer.ips) or any(
+        network_contains(subnet, own.ip) for subnet in subnets
+    )
 
 
 def _address_like_peers(new: NewMember, peers: t.Sequence[Peer]) -> str:

@@ -58,7 +58,7 @@ class Process:
         return [url for url in urls.split(",") if url]
 
 
-class Delivered(t.NamedTuple):
+class DeliveredConfig(t.NamedTuple):
     """The configuration that the role has installed for a client, with the history of its endpoints and CA bundle.
 
     `addresses` are those of the current and the former members.
@@ -105,19 +105,19 @@ def _value_at_start(process: Process, versions: Versions) -> str:
     return ""
 
 
-def _client_type_of(process: Process, client: Delivered) -> str:
+def _client_type_of(process: Process, client: DeliveredConfig) -> str:
     """Returns the client's type, such as Patroni, if the process runs that program; otherwise GENERIC."""
     if _TYPE_BY_PROGRAM.get(process.program) == client.kind:
         return client.kind
     return GENERIC
 
 
-def _has_member_endpoint(process: Process, client: Delivered) -> bool:
+def _has_member_endpoint(process: Process, client: DeliveredConfig) -> bool:
     """Returns whether the process's arguments or environment name a current or former member as an endpoint."""
     return any(address_of(url) in client.addresses for url in process.own_endpoints)
 
 
-def _is_client_process(process: Process, client: Delivered) -> bool:
+def _is_client_process(process: Process, client: DeliveredConfig) -> bool:
     """Returns whether a process belongs to the client, judging by its connections, its command line and its unit."""
     if is_server(process.command):
         return False
@@ -140,7 +140,7 @@ def _is_client_process(process: Process, client: Delivered) -> bool:
     return process.unit in reload_words or unit_without_suffix in reload_words
 
 
-def _endpoints_in_use(process: Process, client: Delivered) -> list[str]:
+def _endpoints_in_use(process: Process, client: DeliveredConfig) -> list[str]:
     """Returns the endpoints that a process started with; empty if they are unknown, or did not come from the role."""
     if _has_member_endpoint(process, client):
         return process.own_endpoints
@@ -152,7 +152,7 @@ def _endpoints_in_use(process: Process, client: Delivered) -> list[str]:
     return [url for url in _value_at_start(process, client.endpoints).split(",") if url]
 
 
-def client_processes(processes: t.Iterable[Process], client: Delivered) -> list[dict[str, t.Any]]:
+def client_processes(processes: t.Iterable[Process], client: DeliveredConfig) -> list[dict[str, t.Any]]:
     """Returns a description of each of the client's processes, with its endpoints and whether its CA is outdated."""
     candidates = [process for process in processes if _is_client_process(process, client)]
     # If the program of the client's type runs, no other process is the client.

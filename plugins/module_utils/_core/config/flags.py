@@ -250,7 +250,7 @@ def naming_version(release: str) -> Version | None:
     return supported_version(release)
 
 
-def known_to(version: Version | None) -> tuple[str, ...]:
+def names_known_to(version: Version | None) -> tuple[str, ...]:
     """Returns the names of the flags that an etcd version supports, or of all flags if the version is None."""
     return tuple(name for name, flag in FLAGS.items() if version is None or flag.is_known_to(version))
 

@@ -26,7 +26,7 @@ class Address(t.NamedTuple):
     is_secondary: bool
 
 
-def contains(network: str, ip: str) -> bool:
+def network_contains(network: str, ip: str) -> bool:
     return ipaddress.ip_address(ip) in ipaddress.ip_network(network, strict=False)
 
 
@@ -57,7 +57,7 @@ class HostNetwork:
         if self.interfaces is None:
             return False
         own_networks = (*(address.ip for address in self.addresses), *self.interfaces["local"])
-        return not any(contains(network, ip) for network in own_networks)
+        return not any(network_contains(network, ip) for network in own_networks)
 
     def default_address(self, *, must_be_local: bool) -> str:
         """Returns the address to which Ansible connects, or else that of the default route; empty if there is none.
@@ -81,7 +81,7 @@ class HostNetwork:
 
     def source_for(self, ip: str) -> str:
         """Returns the address from which the host reaches `ip`; empty without a route."""
-        routes = [route for route in self._routes if contains(route["destination"], ip)]
+        routes = [route for route in self._routes if network_contains(route["destination"], ip)]
         if not routes:
             return ""
         # The longest prefix wins, and then the lowest metric.
@@ -103,7 +103,9 @@ class HostNetwork:
         if not candidates:
             return ""
         # Primary addresses come first, and among them those in the gateway's subnet.
-        candidates.sort(key=lambda address: (address.is_secondary, not (gateway and contains(address.subnet, gateway))))
+        candidates.sort(
+            key=lambda address: (address.is_secondary, not (gateway and network_contains(address.subnet, gateway)))
+        )
         return candidates[0].ip
 
     def __str__(self) -> str:

@@ -17,7 +17,7 @@ from ..state.versions import Version
 from . import flags
 from .environment import GO_BOOLEANS, feature_flag, is_on, is_one_line, parse_feature_gates, text_of
 from .flags import BECAME_FEATURE, FEATURE_GATES, FEATURES, FLAGS, flag_name
-from .spelling import nearest
+from .spelling import closest_match
 
 SETTINGS = "etcd_cluster_settings"
 
@@ -171,7 +171,7 @@ def _unknown_flag_problem(name: str, release: str, version: Version | None) -> s
     if release and flags.supported_version(release) is None:
         return ""  # it may belong to a version that is newer than the table
     versions = release or "3.4 to 3.7"
-    suggestion = nearest(name, flags.known_to(version))
+    suggestion = closest_match(name, flags.names_known_to(version))
     hint = f"Did you mean {suggestion}?{_reserved_hint(suggestion)}" if suggestion else "See etcd --help."
     return f"{SETTINGS} sets {name}, which is not a flag of etcd {versions}. {hint}"
 
@@ -260,7 +260,7 @@ def _feature_problem(name: str, is_enabled: bool, release: str, version: Version
 
 
 def _unknown_feature_problem(name: str, release: str) -> str:
-    suggestion = nearest(name, FEATURES)
+    suggestion = closest_match(name, FEATURES)
     hint = f" Did you mean {suggestion}?" if suggestion else ""
     return f"{SETTINGS} sets the feature gate {name}, which etcd {release or '3.6 and 3.7'} does not support.{hint}"
 

@@ -11,7 +11,7 @@ import typing as t
 _MIN_SIMILARITY = 0.7
 
 
-def nearest(word: str, words: t.Iterable[str]) -> str:
+def closest_match(word: str, words: t.Iterable[str]) -> str:
     """Returns the one of `words` that is most similar to `word`, ignoring case; empty if none is similar."""
     by_lower = {candidate.lower(): candidate for candidate in words}
     matches = difflib.get_close_matches(word.lower(), list(by_lower), n=1, cutoff=_MIN_SIMILARITY)

@@ -78,7 +78,7 @@ def plan_authentication(state: Authentication, accept: t.Container[str]) -> Auth
     return AuthenticationPlan(_steps_to_enable(state), warnings=verdict)
 
 
-def plan_reset(state: Authentication, cluster_id: str, expected_id: str) -> AuthenticationPlan | Refusal:
+def plan_password_reset(state: Authentication, cluster_id: str, expected_id: str) -> AuthenticationPlan | Refusal:
     """Plans setting the root password if it differs. Refuses if `cluster_id` is not that of the expected cluster."""
     # The CA may serve several clusters, so an accepted certificate does not identify the cluster.
     if cluster_id != expected_id:
@@ -152,7 +152,7 @@ def diff_text(state: Authentication) -> str:
     return text
 
 
-def enabled(state: Authentication) -> Authentication:
+def state_after_enabling(state: Authentication) -> Authentication:
     """Returns the state that is expected once authentication has been enabled."""
     users = state.users
     if not state.has_root:

@@ -26,7 +26,7 @@ from ..refusals.advice import advise, in_order
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
 from ..state.model import Cluster, Member, Probe
-from ..state.peer_urls import addresses, comparable
+from ..state.peer_urls import addresses, comparable_urls
 from ..state.projection import project
 from ..state.quorum import is_healthy, quorum_of
 from ..state.steps import ADD_LEARNER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
@@ -53,7 +53,7 @@ class DesiredMember:
     misplaced_id: int = 0
 
 
-def moves(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlisted: bool = True) -> tuple[Move, ...]:
+def plan_moves(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlisted: bool = True) -> tuple[Move, ...]:
     """Returns the moves that make every desired member a started voting member.
 
     Other members are removed only with `remove_unlisted`. If the plan is blocked, its last move carries the refusal.
@@ -336,7 +336,7 @@ def _is_defunct(cluster: Cluster, member: Member, desired: DesiredMember, remove
 
 
 def _has_same_urls(member: Member, desired: DesiredMember) -> bool:
-    return comparable(member.peer_urls) == comparable(desired.peer_urls)
+    return comparable_urls(member.peer_urls) == comparable_urls(desired.peer_urls)
 
 
 def _is_reachable(cluster: Cluster, desired: DesiredMember) -> bool:
@@ -352,7 +352,9 @@ def _refuse_name_in_use(cluster: Cluster, member: Member | None, desired: Desire
         codes.AMBIGUOUS_IDENTITY,
         f"the host of {_name_and_urls(desired)} holds no data, and {desired.name} runs at {member_urls}",
         in_order(
-            advise("Replace the member with this host ({}).", terms.managed(terms.rebuild(desired.name))),
+            advise(
+                "Replace the member with this host ({}).", terms.unless_managed_elsewhere(terms.rebuild(desired.name))
+            ),
             advise("To add the host as another member, give it a different {}.", terms.option("name")),
         ),
         before=quorum_of(cluster),

@@ -28,7 +28,7 @@ from ..state.peer_urls import addresses, are_loopback
 from ..state.projection import project
 from ..state.quorum import UNRESPONSIVE, Quorum, has_unreachable_live_voters, most_caught_up, quorum_of
 from ..state.steps import ADD_LEARNER, MOVE_LEADER, UPDATE_PEER_URLS, Step
-from .convergence import DesiredMember, moves
+from .convergence import DesiredMember, plan_moves
 from .host_checks import (
     check_cloned_data_dirs,
     check_data_ownership,
@@ -38,12 +38,12 @@ from .host_checks import (
     check_interrupted_restore,
     check_single_cluster,
     check_unique_identities,
+    has_stale_data,
     host_names,
-    is_stale,
-    stale_data,
+    stale_data_refusal,
 )
 from .move import RESTORE, START, Move
-from .restarts import plan_restarts, unlisted, unlisted_remedy, with_finding
+from .restarts import plan_restarts, unlisted_members, unlisted_remedy, with_binary_check_result
 from .storage_version import (
     check_binary_against_cluster,
     check_binary_against_data,
@@ -153,7 +153,7 @@ def _plan_bootstrap(hosts: t.Sequence[Host]) -> Verdict:
     """Plans a new cluster on hosts without data. Refuses if etcd already runs on a host with other data."""
     for host in hosts:
         if host.is_running and host.first_start is None:
-            return stale_data(
+            return stale_data_refusal(
                 f"the etcd service on {host.name} is running with a data directory other than the configured one"
             )
     return Deployment(tuple(Move(BOOTSTRAP, 0, host.name, host.peer_urls) for host in hosts))
@@ -186,7 +186,7 @@ def _plan_resume(hosts: t.Sequence[Host]) -> Verdict:
 def _plan_start(stopped: t.Sequence[Host]) -> Verdict:
     """Returns a partial plan that only starts these hosts. Refuses a binary that is incompatible with its data."""
     for host in stopped:
-        refusal = with_finding(host, check_binary_against_data(host) or check_skipped_minor(host))
+        refusal = with_binary_check_result(host, check_binary_against_data(host) or check_skipped_minor(host))
         if refusal:
             return refusal
     return Deployment(
@@ -225,7 +225,7 @@ def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], overrides: Overrides
         return wipes
 
     desired = _desired_members(cluster, hosts, overrides, wipes, misplaced_ids)
-    planned = moves(cluster, desired, overrides.remove_unlisted)
+    planned = plan_moves(cluster, desired, overrides.remove_unlisted)
     findings = _join_check_results(planned, hosts)
     for move in planned:
         if move.refusal is not None:
@@ -239,7 +239,7 @@ def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], overrides: Overrides
     kept_unlisted = []
     if not overrides.remove_unlisted:
         kept_unlisted = [
-            member for member in unlisted(cluster, hosts) if member.member_id not in misplaced_ids.values()
+            member for member in unlisted_members(cluster, hosts) if member.member_id not in misplaced_ids.values()
         ]
     return Deployment(
         moves=(*_with_wipes(first_moves, wipes), *rolling_restart),
@@ -263,7 +263,7 @@ def _hosts_to_wipe(
         if refusal:
             return refusal
         is_replaced = _needs_rebuild(cluster, host, overrides) or misplaced_ids[host.name]
-        if is_stale(cluster, host) or is_replaced or _may_have_started(cluster, host):
+        if has_stale_data(cluster, host) or is_replaced or _may_have_started(cluster, host):
             wipes.append(host)
     return wipes
 
@@ -435,7 +435,7 @@ def _explain_address_change(cluster: Cluster, hosts: t.Sequence[Host], refusal: 
 
 def _explain_unlisted(cluster: Cluster, hosts: t.Sequence[Host], refusal: Refusal) -> Refusal:
     """Replaces the next step of a would_lose_quorum refusal if dead members outside the group are the cause."""
-    outside_group = unlisted(cluster, hosts)
+    outside_group = unlisted_members(cluster, hosts)
     down = [
         voter for voter, problem in unhealthy_voters(cluster) if problem.kind == UNRESPONSIVE and voter in outside_group
     ]
@@ -462,7 +462,7 @@ def _check_binaries(cluster: Cluster, hosts: t.Sequence[Host], planned: t.Sequen
         if host.name in starting and not host.is_running and host.data_dir.state == DATA:
             refusal = check_binary_against_cluster(cluster, host) or check_skipped_minor(host, cluster.statuses)
             if refusal:
-                return with_finding(host, refusal)
+                return with_binary_check_result(host, refusal)
     return None
 
 

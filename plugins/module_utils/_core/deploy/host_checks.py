@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..identity.clusters import Evidence, identify
+from ..identity.clusters import Evidence, identify_clusters
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, advise, either, in_order
@@ -66,7 +66,7 @@ def check_cloned_data_dirs(hosts: t.Sequence[Host]) -> Refusal | None:
 def check_single_cluster(cluster: Cluster | None, hosts: t.Sequence[Host]) -> Refusal | None:
     """Refuses hosts that have the data of different clusters. `cluster` is None if no member responds."""
     # If a cluster responds, the data of stopped hosts is compared with that cluster later.
-    identity = identify(
+    identity = identify_clusters(
         Evidence(host.name, hex_id(host.data_dir.cluster_id), host.is_running)
         for host in hosts
         if host.data_dir.state == DATA and (cluster is None or host.is_running)
@@ -246,7 +246,7 @@ def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, overrides: Ove
     )
 
 
-def stale_data(message: str, wipe: Advice | None = None) -> Refusal:
+def stale_data_refusal(message: str, wipe: Advice | None = None) -> Refusal:
     """Returns a refusal for leftover data on a host. `wipe` is how to have the data wiped, if that is possible."""
     if wipe is None:
         return Refusal(codes.STALE_DATA, message, "Inspect the data, and delete it if it is not needed.")
@@ -279,7 +279,7 @@ def check_data_readable(hosts: t.Sequence[Host]) -> Refusal | None:
     return None
 
 
-def is_stale(cluster: Cluster, host: Host) -> bool:
+def has_stale_data(cluster: Cluster, host: Host) -> bool:
     """Returns whether the host has data that belongs to no current member of the cluster."""
     data = host.data_dir
     if data.is_vacant:
@@ -292,7 +292,7 @@ def is_stale(cluster: Cluster, host: Host) -> bool:
 def check_data_ownership(cluster: Cluster, host: Host, overrides: Overrides) -> Refusal | None:
     """Refuses a host that has the data of a member with another name, or stale data that may not be wiped."""
     data = host.data_dir
-    if is_stale(cluster, host):
+    if has_stale_data(cluster, host):
         return _check_may_wipe(cluster, host, overrides)
     if data.state != DATA:
         return None
@@ -318,7 +318,7 @@ def _check_may_wipe(cluster: Cluster, host: Host, overrides: Overrides) -> Refus
     if data.state in (UNREADABLE, INCOMPLETE, STAGED):
         if may_wipe:
             return None
-        return stale_data(f"the data directory of {host.name} holds no usable member data: {data.reason}", wipe)
+        return stale_data_refusal(f"the data directory of {host.name} holds no usable member data: {data.reason}", wipe)
     if data.cluster_id != cluster.cluster_id:
         if may_wipe and not host.is_running:
             return None
@@ -331,6 +331,6 @@ def _check_may_wipe(cluster: Cluster, host: Host, overrides: Overrides) -> Refus
         )
     if may_wipe:
         return None
-    return stale_data(
+    return stale_data_refusal(
         f"{host.name} has the data of member {hex_id(data.member_id)}, which was removed from the cluster", wipe
     )

@@ -9,9 +9,9 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise, in_order, joined
+from ..refusals.advice import Advice, advise, in_order, join_advice
 from ..refusals.check_table import BLOCKING, CheckResult
-from ..refusals.quorum import labels
+from ..refusals.quorum import join_labels
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.hosts import DATA, Host, Overrides
@@ -63,7 +63,7 @@ def _check_quorum(cluster: Cluster, hosts: t.Sequence[Host], name: str, override
     """Refuses a restart that would lose quorum even with a running member on every host in the group."""
     unlisted_voters = []
     if not overrides.remove_unlisted:
-        unlisted_voters = [member for member in unlisted(cluster, hosts) if member.is_voter]
+        unlisted_voters = [member for member in unlisted_members(cluster, hosts) if member.is_voter]
     down = tuple(member for member in unlisted_voters if cluster.status_of(member.member_id) is None)
     voters = len(hosts) + len(unlisted_voters)
     after = Quorum(voters, voters - len(down) - 1)
@@ -84,7 +84,7 @@ def _check_quorum(cluster: Cluster, hosts: t.Sequence[Host], name: str, override
     return Refusal(
         codes.WOULD_LOSE_QUORUM,
         f"{prefix}only {after.healthy} of {after.voters} voting members would be healthy, and quorum requires "
-        f"{after.size}; not in the group and not responding: {labels(down)}",
+        f"{after.size}; not in the group and not responding: {join_labels(down)}",
         unlisted_remedy(down),
         before=quorum_of(cluster),
         after=after,
@@ -112,12 +112,12 @@ def _check_service_running(cluster: Cluster, hosts: t.Sequence[Host]) -> Refusal
 
 def _check_binary(cluster: Cluster, member: Member, host: Host) -> Refusal | None:
     """Refuses a restart with a binary that would upgrade the member, or that is too old for its data."""
-    return with_finding(
+    return with_binary_check_result(
         host, _check_implicit_upgrade(cluster, member, host) or check_binary_against_cluster(cluster, host)
     )
 
 
-def with_finding(host: Host, refusal: Refusal | None) -> Refusal | None:
+def with_binary_check_result(host: Host, refusal: Refusal | None) -> Refusal | None:
     """Returns a refusal of the host's binary with a row for the table of check results; None if `refusal` is None."""
     if refusal is None:
         return None
@@ -140,7 +140,7 @@ def _check_implicit_upgrade(cluster: Cluster, member: Member, host: Host) -> Ref
     )
 
 
-def unlisted(cluster: Cluster, hosts: t.Sequence[Host]) -> tuple[Member, ...]:
+def unlisted_members(cluster: Cluster, hosts: t.Sequence[Host]) -> tuple[Member, ...]:
     """Returns the members that match none of the hosts, by name or by peer address."""
     names = {host.name for host in hosts}
     host_addresses: set[str] = set()
@@ -155,5 +155,7 @@ def unlisted(cluster: Cluster, hosts: t.Sequence[Host]) -> tuple[Member, ...]:
 
 def unlisted_remedy(down: t.Sequence[Member]) -> Advice:
     """Returns the advice for members that are down and outside the inventory group, which no deployment can start."""
-    removals = Advice(terms.setting("remove_unlisted", "true"), joined("; ", map(terms.removal, down)))
-    return in_order(f"Bring back {labels(down)}.", advise("Remove members that are permanently lost ({}).", removals))
+    removals = Advice(terms.setting("remove_unlisted", "true"), join_advice("; ", map(terms.removal, down)))
+    return in_order(
+        f"Bring back {join_labels(down)}.", advise("Remove members that are permanently lost ({}).", removals)
+    )

@@ -44,7 +44,7 @@ def is_downgrading_to(status: Status, minor: Minor) -> bool:
     return minor_of(status.downgrade_target) == minor
 
 
-def newer_than(cluster: Cluster, minor: Minor) -> list[Status]:
+def statuses_newer_than(cluster: Cluster, minor: Minor) -> list[Status]:
     """Returns the statuses of the members that run a later minor version than `minor`."""
     return [status for status in cluster.statuses if minor_of(status.version) > minor]
 
@@ -55,7 +55,7 @@ def is_storage_downgraded(cluster: Cluster, minor: Minor) -> bool:
     The storage version must also stay lowered. Either the downgrade is in progress, or a member already runs the older
     version, as after a cancellation halfway, which caps the cluster version (monitor.go, decideClusterVersion).
     """
-    newer = newer_than(cluster, minor)
+    newer = statuses_newer_than(cluster, minor)
     is_capped = len(newer) < len(cluster.statuses) or all(is_downgrading_to(status, minor) for status in newer)
     return is_capped and _have_storage_version(newer, minor)
 
@@ -65,7 +65,7 @@ def check_binary_against_cluster(cluster: Cluster, host: Host) -> Refusal | None
     binary = versions.minor_of(host.release)
     if not binary:
         return None
-    newer = newer_than(cluster, binary)
+    newer = statuses_newer_than(cluster, binary)
     if not newer:
         return None
     if not any(status.storage_version for status in newer):

@@ -43,7 +43,7 @@ class UpgradeRequest:
         return self.target[0], self.target[1] - 1
 
     @property
-    def crossing(self) -> UpgradeRequirements:
+    def requirements(self) -> UpgradeRequirements:
         """The requirements for an upgrade to the target minor version from the previous one."""
         return versions.upgrade_requirements(self.minor)
 
@@ -56,9 +56,9 @@ class UpgradeRequest:
         return versions.parse(self.version_text(member))
 
     def runs_target(self, member: Member) -> bool:
-        return versions.same_release(self.version_text(member), self.release)
+        return versions.is_same_release(self.version_text(member), self.release)
 
-    def changing_minor(self, members: t.Iterable[Member]) -> tuple[Member, ...]:
+    def members_changing_minor(self, members: t.Iterable[Member]) -> tuple[Member, ...]:
         """Returns the members that are known to run another minor version than the target."""
         changing = []
         for member in members:
@@ -77,7 +77,7 @@ class UpgradeRequest:
             return host.raft_files
         return RaftFiles(reason="they were not read")
 
-    def listed(self, members: t.Iterable[Member]) -> str:
+    def describe_members(self, members: t.Iterable[Member]) -> str:
         """Returns the members and their versions as text, such as `a (3.5.9), b (3.6.0)`."""
         return ", ".join(sorted(self._label_with_version(member) for member in members))
 
@@ -87,7 +87,7 @@ class UpgradeRequest:
             return f"{member.label} ({version})"
         return member.label
 
-    def refused(self, code: str, why: str, next_step: Text, passing: bool = False) -> Refusal:
+    def refuse(self, code: str, why: str, next_step: Text, passing: bool = False) -> Refusal:
         """Returns a refusal of this upgrade. `passing` means that the cause is temporary."""
         return Refusal(code, f"cannot upgrade to {self.release}: {why}", next_step, passing=passing)
 
@@ -109,7 +109,7 @@ class MemberCheck:
     def applies_to(self, request: UpgradeRequest, members: t.Sequence[Member]) -> bool:
         if self.applies_if is None:
             return True
-        return bool(self.applies_if(request.crossing) and request.changing_minor(members))
+        return bool(self.applies_if(request.requirements) and request.members_changing_minor(members))
 
 
 def check_version_step(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
@@ -118,9 +118,9 @@ def check_version_step(request: UpgradeRequest, members: t.Sequence[Member]) -> 
     if not too_far:
         return None
     oldest = min(filter(None, map(request.version_of, too_far)))
-    return request.refused(
+    return request.refuse(
         codes.VERSION_UNSUPPORTED,
-        f"{request.listed(too_far)} would skip a minor version, which etcd does not support",
+        f"{request.describe_members(too_far)} would skip a minor version, which etcd does not support",
         f"Upgrade every member to the newest {oldest[0]}.{oldest[1] + 1} first.",
     )
 
@@ -135,12 +135,12 @@ def _is_too_far(version: Version | None, target: Version) -> bool:
 
 def check_authentication_disabled(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
     """Refuses an upgrade from 3.4 to 3.5 while authentication is enabled."""
-    upgrading = request.changing_minor(members)
+    upgrading = request.members_changing_minor(members)
     if not upgrading or not request.cluster.authenticated:
         return None
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot upgrade {request.listed(upgrading)} to {request.release} while authentication is enabled: etcd 3.5 "
+        f"cannot upgrade {request.describe_members(upgrading)} to {request.release} while authentication is enabled: etcd 3.5 "
         "writes authentication entries that 3.4 members cannot read",
         "Disable authentication (etcdctl auth disable), upgrade without credentials, and enable it again.",
     )
@@ -148,25 +148,25 @@ def check_authentication_disabled(request: UpgradeRequest, members: t.Sequence[M
 
 def check_minimum_version(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
     """Refuses an upgrade to the next minor version from a patch version with a bug that affects the upgrade."""
-    too_old = [member for member in request.changing_minor(members) if _known_bugs_of(request, member)]
+    too_old = [member for member in request.members_changing_minor(members) if _known_bugs_of(request, member)]
     if not too_old:
         return None
     reasons = "; ".join(
         rule.summary
-        for rule in request.crossing.rules
+        for rule in request.requirements.rules
         if any(rule in _known_bugs_of(request, member) for member in too_old)
     )
     return Refusal(
         codes.VERSION_BUG,
-        f"cannot upgrade {request.listed(too_old)} to {request.release}: on these versions {reasons}",
-        f"Upgrade every member to {request.crossing.first} first, and then to {request.release}.",
+        f"cannot upgrade {request.describe_members(too_old)} to {request.release}: on these versions {reasons}",
+        f"Upgrade every member to {request.requirements.first} first, and then to {request.release}.",
     )
 
 
 def _known_bugs_of(request: UpgradeRequest, member: Member) -> tuple[versions.VersionRule, ...]:
     """Returns the bugs in the member's version that affect this upgrade; empty if the version is unknown."""
     version = request.version_of(member)
-    return tuple(rule for rule in request.crossing.rules if version is not None and rule.affects(version))
+    return tuple(rule for rule in request.requirements.rules if version is not None and rule.affects(version))
 
 
 def check_version_known(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
@@ -175,7 +175,7 @@ def check_version_known(request: UpgradeRequest, members: t.Sequence[Member]) ->
         return None
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot determine the etcd version of {request.listed(unknown)}",
+        f"cannot determine the etcd version of {request.describe_members(unknown)}",
         "Check which service listens on the client URLs.",
     )
 
@@ -199,7 +199,7 @@ def check_storage_version(request: UpgradeRequest, members: t.Sequence[Member]) 
     if not lagging:
         return None
     wanted = versions.format_minor(request.previous_minor)
-    return request.refused(
+    return request.refuse(
         codes.CLUSTER_UNSETTLED,
         f"the storage version of {', '.join(sorted(lagging))} is not {wanted} yet",
         f"Wait a few seconds after every member runs {wanted}. If it does not change, check the leader's log.",
@@ -214,7 +214,7 @@ def _storage_version(request: UpgradeRequest, member: Member) -> str:
 
 def check_v2_keys(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
     """Refuses an upgrade if a member has keys in the v2 store, or if its raft files could not be read."""
-    upgrading = request.changing_minor(members)
+    upgrading = request.members_changing_minor(members)
     with_keys = []
     for member in upgrading:
         keys = request.raft_files_of(member).v2_keys
@@ -224,7 +224,7 @@ def check_v2_keys(request: UpgradeRequest, members: t.Sequence[Member]) -> Refus
     # Snapshots fix the listed entries, which must not hide files that were not read.
     if not with_keys or (unread_refusal and request.takes_snapshots):
         return unread_refusal
-    return request.refused(
+    return request.refuse(
         codes.V2_KEYS,
         f"it does not start with keys in the v2 store, which exist on {'; '.join(sorted(with_keys))}",
         "While every member runs 3.5, set enable-v2: true and delete the keys (ETCDCTL_API=2 etcdctl rm "
@@ -265,14 +265,14 @@ def check_membership_stored(request: UpgradeRequest, members: t.Sequence[Member]
     """
     affected = [
         member
-        for member in request.changing_minor(members)
+        for member in request.members_changing_minor(members)
         if _replayed_change_index(request, request.raft_files_of(member))
     ]
     if not affected:
         return None
-    return request.refused(
+    return request.refuse(
         codes.MEMBERS_NOT_STORED,
-        f"nothing was written on {request.listed(affected)} since the last membership change, so the new version would "
+        f"nothing was written on {request.describe_members(affected)} since the last membership change, so the new version would "
         "replay the changes and mark current members as removed",
         advise("Use {}, or write any key.", terms.setting("take_snapshots", "true")),
     )
@@ -281,14 +281,14 @@ def check_membership_stored(request: UpgradeRequest, members: t.Sequence[Member]
 def check_removed_marks(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
     """Refuses if a database marks a current member as removed, because the new version would reject that member."""
     removed_ids: set[int] = set()
-    for member in request.changing_minor(members):
+    for member in request.members_changing_minor(members):
         removed_ids.update(request.raft_files_of(member).removed)
     marked = [member for member in request.cluster.members if member.member_id in removed_ids]
     if not marked:
         return None
     names = ", ".join(sorted(member.label for member in marked))
     replaced = sorted(_members_to_replace(request, marked), key=lambda member: member.label)
-    return request.refused(
+    return request.refuse(
         codes.MEMBER_MARKED_REMOVED,
         f"it would reject {names}, which a database marks as removed",
         advise(
@@ -317,19 +317,19 @@ def _members_to_replace(request: UpgradeRequest, marked: t.Sequence[Member]) -> 
 
 def check_wal_replay(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
     """Requires that the new version can read every WAL entry after each member's newest snapshot."""
-    upgrading = request.changing_minor(members)
+    upgrading = request.members_changing_minor(members)
     affected = []
     for member in upgrading:
         files = request.raft_files_of(member)
-        index = last_unreadable_index(request.crossing, files)
+        index = last_unreadable_index(request.requirements, files)
         if index:
             affected.append(f"{member.label} (entry {index}, snapshot {files.snapshot_index or 'none'})")
     if not affected:
         return _check_files_read(request, upgrading)
     names = ", ".join(sorted(affected))
-    return request.refused(
+    return request.refuse(
         codes.V2_REQUESTS_IN_LOG,
-        f"it panics on {request.crossing.unreadable}, and would find one after the newest snapshot of {names}",
+        f"it panics on {request.requirements.unreadable}, and would find one after the newest snapshot of {names}",
         advise(
             "Use {}, or restart each of these members once with snapshot-count: 1 and write any key.",
             terms.setting("take_snapshots", "true"),
@@ -343,7 +343,7 @@ def _check_files_read(request: UpgradeRequest, members: t.Iterable[Member]) -> R
     unread_members = "; ".join(f"{label} ({reason})" for label, reason in sorted(read_errors.items()) if reason)
     if not unread_members:
         return None
-    return request.refused(
+    return request.refuse(
         codes.RAFT_FILES_UNREAD,
         f"cannot verify that it can start with the snapshot and WAL files of {unread_members}",
         Advice(
@@ -404,7 +404,9 @@ def _is_fixed_by_snapshots(request: UpgradeRequest, refusal: Refusal) -> bool:
     return request.takes_snapshots and refusal.code in _FIXED_BY_SNAPSHOTS
 
 
-def findings(request: UpgradeRequest, members: t.Sequence[Member], accept: t.Container[str]) -> tuple[CheckResult, ...]:
+def member_check_results(
+    request: UpgradeRequest, members: t.Sequence[Member], accept: t.Container[str]
+) -> tuple[CheckResult, ...]:
     """Returns the result of every applicable pre-upgrade check, in member order."""
     results: list[CheckResult] = []
     for member in members:
@@ -421,10 +423,10 @@ def _check_result(request: UpgradeRequest, check: MemberCheck, member: Member, a
     refusal = check.run(request, (member,))
     if refusal and _is_fixed_by_snapshots(request, refusal):
         return CheckResult(member.label, name, FIXABLE, refusal.code)
-    return finding_of(member.label, name, refusal, accept)
+    return check_result_of(member.label, name, refusal, accept)
 
 
-def finding_of(host: str, name: str, refusal: Refusal | None, accept: t.Container[str]) -> CheckResult:
+def check_result_of(host: str, name: str, refusal: Refusal | None, accept: t.Container[str]) -> CheckResult:
     """Returns the result of the check `name`, which passes if there is no refusal or if `accept` overrides it."""
     if refusal is None or (refusal.code in accept and CODES[refusal.code].acceptable and not refusal.binding):
         return CheckResult(host, name)
@@ -452,7 +454,7 @@ def required_snapshots(request: UpgradeRequest, members: t.Sequence[Member]) -> 
     Without `request.takes_snapshots`, the checks refuse an upgrade that needs any.
     """
     snapshots = []
-    for member in request.changing_minor(members):
+    for member in request.members_changing_minor(members):
         files = request.raft_files_of(member)
         index = _last_unsafe_index(request, files)
         if index:
@@ -462,6 +464,6 @@ def required_snapshots(request: UpgradeRequest, members: t.Sequence[Member]) -> 
 
 def _last_unsafe_index(request: UpgradeRequest, files: RaftFiles) -> int:
     """Returns the index of the last WAL entry that the new version must not replay; 0 if there is none."""
-    if request.crossing.replays_changes:
+    if request.requirements.replays_changes:
         return _replayed_change_index(request, files)
-    return last_unreadable_index(request.crossing, files)
+    return last_unreadable_index(request.requirements, files)

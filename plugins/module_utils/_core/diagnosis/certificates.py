@@ -14,7 +14,7 @@ from ..records.evidence import CertificateFile
 from ..refusals import terms
 from ..refusals.advice import Text, advise, in_order
 from ..state.finding import Finding
-from ..tls.expiry import Expiring, expiring_on, expiry_lines
+from ..tls.expiry import ExpiringCertificate, expiring_on, expiry_lines
 from ..tls.renewal import SECONDS_PER_DAY
 from .clocks import seconds_ahead
 from .observation import MemberHost, Observation
@@ -112,7 +112,7 @@ def expiring_certificates(observation: Observation) -> t.Iterator[Finding]:
     return (Finding("certificate_expires", line, step) for line in expiry_lines(expiring))
 
 
-def _expiring_soon(observation: Observation) -> t.Iterator[Expiring]:
+def _expiring_soon(observation: Observation) -> t.Iterator[ExpiringCertificate]:
     """Yields the certificates that expire soon, with their remaining days corrected if their host's clock is ahead."""
     leads = {host.name: seconds_ahead(observation, host) for host in observation.hosts}
     for result in observation.results:

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..health.consistency import DIFFERS, sides_text, undecided
-from ..health.sides import founders, sides_of, wrong_copies
+from ..health.consistency import DIFFERS, sides_text, undecided_difference
+from ..health.sides import founding_member_ids, group_into_sides, wrong_copies
 from ..refusals.advice import Text
 from ..state.finding import Finding
 from ..state.hosts import DATA
@@ -33,7 +33,7 @@ class Disagreement(t.NamedTuple):
         `repair` returns the next step for a member's name.
         """
         if not self.wrong:
-            yield undecided("The members' databases differ", self.sides, self.evidence)
+            yield undecided_difference("The members' databases differ", self.sides, self.evidence)
         for name in self.wrong:
             message = f"The members' databases differ: {sides_text(self.sides)}. That of {name} is wrong."
             yield Finding(DIFFERS, message, repair(name), name, self.evidence)
@@ -52,14 +52,14 @@ def _has_sign_of_difference(observation: Observation) -> bool:
     reported = [concern["code"] for concern in observation.cluster.get("concerns", ())]
     if DIFFERS in reported or "hash_failed" in reported or observation.is_corrupt:
         return True
-    return any(exits.exit_of(host.evidence["exit_reason"]) is exits.CHECK_FAILED for host in observation.hosts)
+    return any(exits.classify_exit(host.evidence["exit_reason"]) is exits.CHECK_FAILED for host in observation.hosts)
 
 
-def disagreement(observation: Observation) -> Disagreement | None:
+def find_disagreement(observation: Observation) -> Disagreement | None:
     """Returns how the members' databases differ and which are wrong, or None if all compared databases match."""
     copies = {name: copy for name, copy in observation.copies.items() if copy.digests}
     newest_first = sorted(copies, key=lambda name: -max(copies[name].digests))
-    sides = sides_of(newest_first, lambda first, second: agree(copies[first], copies[second]))
+    sides = group_into_sides(newest_first, lambda first, second: digests_match(copies[first], copies[second]))
     if len(sides) < 2:
         return None
     voters = _voter_names(observation)
@@ -88,11 +88,11 @@ def _voter_names(observation: Observation) -> dict[str, str]:
 def _founder_names(cluster_id: str | None, names_by_id: t.Mapping[str, str]) -> set[str]:
     """Returns the names of the members that are known to have bootstrapped the cluster. IDs are hexadecimal."""
     member_ids = (int(member_id, 16) for member_id in names_by_id)
-    founder_ids = founders(int(cluster_id or "0", 16), member_ids)
+    founder_ids = founding_member_ids(int(cluster_id or "0", 16), member_ids)
     return {names_by_id[f"{member_id:x}"] for member_id in founder_ids}
 
 
-def agree(first: Copy, second: Copy) -> bool:
+def digests_match(first: Copy, second: Copy) -> bool:
     """Returns whether two databases have the same digest at every revision for which both have one."""
     return all(second.digests.get(revision, digest) == digest for revision, digest in first.digests.items())
 

@@ -50,7 +50,7 @@ def diagnose(observation: Observation) -> Diagnosis:
     findings += disputed_votes(roster)
     findings += _other_findings(observation, findings, causes)
     distinct = list(dict.fromkeys(findings))
-    ordered = _in_repair_order(observation, symptoms.after_split(distinct, observation.context))
+    ordered = _in_repair_order(observation, symptoms.with_split_as_cause(distinct, observation.context))
     cause_keys = {(cause.code, cause.member) for cause in causes}
     ordered_causes = tuple(finding for finding in ordered if (finding.code, finding.member) in cause_keys)
     return Diagnosis(tuple(ordered), ordered_causes)
@@ -65,7 +65,7 @@ def _is_cause(observation: Observation, finding: Finding) -> bool:
 def _merge_findings(roster: Roster, of_hosts: t.Sequence[Finding], host_causes: t.Sequence[Finding]) -> list[Finding]:
     """Merges the hosts' findings with those about the cluster and its identity, and links causes to their symptoms."""
     observation = roster.seen
-    reported = [*symptoms.reported(observation), *membership.differences(roster)]
+    reported = [*symptoms.reported_findings(observation), *membership.inventory_differences(roster)]
     hostless = list(membership.hostless_members(roster, reported))
     causes = [*host_causes, *hostless]
     specific = []
@@ -137,7 +137,7 @@ def _uninspected_host_findings(roster: Roster) -> t.Iterator[Finding]:
     """Yields findings for the hosts that are unreachable, failed their inspection, or are excluded from the run."""
     observation = roster.seen
     for host, name in observation.unreachable.items():
-        step = repairs.unreachable(roster, host) if name else ""
+        step = repairs.unreachable_host_step(roster, host) if name else ""
         yield Finding("host_unreachable", f"The host {host} cannot be reached.", step, name)
     for host, (name, error) in observation.failed.items():
         step = "Correct that error, and run this again."
@@ -183,12 +183,12 @@ def _slow_disk_findings(
         slow_syncs = tuple(line for line in host.evidence["complaints"] if "slow fdatasync" in line)
         member = observation.member_of(host)
         if member and member["id"] in stalling:
-            yield disks.delaying_writes(host.name, stalling[member["id"]], login_symptoms)
+            yield disks.slow_disk_finding(host.name, stalling[member["id"]], login_symptoms)
         elif slow_syncs and host.name not in already_reported:
             message = f"A recent write to the WAL of {host.name} took over a second."
             # This disk may have recovered, so it explains the login only if no disk was seen to stall.
             explains = () if stalling else login_symptoms
-            yield Finding("slow_disk", message, disks.remedy(host.name), host.name, slow_syncs, explains)
+            yield Finding("slow_disk", message, disks.slow_disk_remedy(host.name), host.name, slow_syncs, explains)
 
 
 def _handshake_findings(observation: Observation) -> t.Iterator[Finding]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..health.space import free_step
+from ..health.space import free_space_step
 from ..refusals import refusal as codes
 from ..state.finding import Finding
 from ..state.sizes import size_text
@@ -48,7 +48,7 @@ def _disk_problem(name: str, disk: Disk, is_running: bool) -> Finding | None:
     reclaimed = 0 if is_running else sum(disk["leftovers"].values())
     ample = wal_file_size + (disk["database_size"] or 0)
     # No finding remains after this step, even once etcd has allocated what it lacks.
-    step = free_step(name, disk["path"], ample + needed + _SLACK_BYTES, disk["leftovers"])
+    step = free_space_step(name, disk["path"], ample + needed + _SLACK_BYTES, disk["leftovers"])
     if free is not None and free + reclaimed < needed:
         message = f"The disk of {place} is full: {size_text(free)} is free, and etcd needs {size_text(needed)}."
         return Finding(codes.DISK_FULL, message, step)

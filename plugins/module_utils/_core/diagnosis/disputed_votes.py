@@ -44,7 +44,7 @@ def _vote_findings(roster: Roster, evidence: VoteEvidence, voters: t.Mapping[str
         message = f"Raft on {host.name} treats {name} as a learner, but it is a voting member on {keeping}."
         step: Text = _UNDECIDED
         if evidence.is_kept_by_majority(voters):
-            step = repairs.restore_vote(roster, host)
+            step = repairs.restore_vote_step(roster, host)
         yield Finding(VOTES_DIFFER, message, step, host.name)
     for host in _affected_hosts(observation, evidence.unverified_on):
         message = (

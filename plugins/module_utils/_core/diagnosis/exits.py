@@ -160,7 +160,7 @@ _EXITS = (
 )
 
 
-def exit_of(line: str) -> Exit:
+def classify_exit(line: str) -> Exit:
     """Returns the reason for etcd's exit that a log line shows, or UNKNOWN."""
     for reason in _EXITS:
         if re.search(reason.pattern, line):

@@ -11,7 +11,7 @@ from ..output.failed_result import kind_of, with_next_step
 from ..refusals.advice import Text, in_order, next_step_in, wording
 from ..state.finding import Finding
 from .diagnose import Diagnosis
-from .exits import exit_of
+from .exits import classify_exit
 from .members import STOPPED
 from .offers import Offer, is_waiting, offers_in
 
@@ -50,19 +50,19 @@ def discarding_offer(result: Result, context: str) -> Offer | None:
     return None
 
 
-def after_rollback(result: Result, member: str, context: str) -> Result:
+def with_rollback_finding(result: Result, member: str, context: str) -> Result:
     """Returns the result of a rolled-back change with a finding about its cause, and any other result unchanged."""
     if kind_of(result) != "error" or result["error"]["code"] != "rolled_back":
         return result
     error = result["error"]
     # The member runs again, so only the error has the evidence.
-    reason = exit_of(error["message"])
+    reason = classify_exit(error["message"])
     message = f"{member} could not run with the change: {reason.summary}."
     finding = Finding(reason.code, message, error["next_step"], member, (error["message"],))
     return {**result, "findings": [finding.data(context)]}
 
 
-def explained(result: Result, diagnosis: Diagnosis, context: str) -> Result:
+def with_diagnosis(result: Result, diagnosis: Diagnosis, context: str) -> Result:
     """Returns a failed result with the findings of the diagnosis added.
 
     Its code stays. Known causes follow the message, and their next steps replace that of the symptom.

@@ -9,7 +9,7 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Text, advise, joined
+from ..refusals.advice import Text, advise, join_advice
 from ..state import features, versions
 from ..state.advisories import ADVISORIES
 from ..state.finding import Finding
@@ -114,7 +114,7 @@ def _upgrade_step(observation: Observation, running: Running, unused: t.Containe
         steps.append(f"Then continue to {versions.RECOMMENDED_VERSIONS[_OLDEST_MAINTAINED].release}.")
     elif features.AUTHENTICATION not in unused:
         steps.append("Authentication must be disabled during that upgrade.")
-    return joined(" ", steps)
+    return join_advice(" ", steps)
 
 
 def _upgrade_target(running: Running) -> str:

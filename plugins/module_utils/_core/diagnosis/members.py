@@ -17,7 +17,7 @@ from ..state.finding import FAILURE, Finding, finding_of
 from ..state.hosts import ABSENT, DATA, EMPTY, UNREADABLE
 from ..state.peer_urls import addresses
 from . import binaries, exits, repairs, stored_data
-from .copies import Disagreement, disagreement
+from .copies import Disagreement, find_disagreement
 from .disks import disk_findings
 from .observation import MemberHost, Observation
 from .roster import Roster
@@ -34,13 +34,13 @@ def member_findings(observation: Observation) -> tuple[list[Finding], Roster]:
     """Returns the findings about each inspected member, and the hosts sorted by the repair that they need."""
     # All causes are found before any next step, because the repair of one member depends on the state of the others.
     causes = {host.host: next(_failure_causes(observation, host), None) for host in observation.hosts}
-    difference = disagreement(observation)
+    difference = find_disagreement(observation)
     roster = _build_roster(observation, causes, difference)
     findings: list[Finding] = []
     with_wrong_data: list[str] = []
     if difference:
         with_wrong_data = difference.wrong
-        findings += difference.findings(lambda _name: repairs.resolve(roster, with_wrong_data))
+        findings += difference.findings(lambda _name: repairs.wrong_data_step(roster, with_wrong_data))
     for host in observation.hosts:
         cause = causes[host.host]
         if cause and host.name not in with_wrong_data:
@@ -98,7 +98,7 @@ def _lost_vote_findings(roster: Roster, host: MemberHost) -> t.Iterator[Finding]
     member = roster.seen.member_of(host)
     for reported in roster.seen.cluster.get("findings", ()):
         if member and reported["code"] == "vote_lost" and reported["member"] == member["name"]:
-            yield finding_of(reported)._replace(next_step=repairs.restore_vote(roster, host), member=host.name)
+            yield finding_of(reported)._replace(next_step=repairs.restore_vote_step(roster, host), member=host.name)
 
 
 def _next_step(roster: Roster, host: MemberHost, cause: Finding) -> Advice:
@@ -112,21 +112,21 @@ def _repair_step(roster: Roster, host: MemberHost, cause: Finding) -> Content:
     """Returns the step that gets a member to run once `cause` is corrected. Empty if no further step applies."""
     observation = roster.seen
     if host in roster.lost:
-        return repairs.rebuild(roster, host)
+        return repairs.rebuild_step(roster, host)
     if host in roster.unjoined:
-        return repairs.join(roster, host.name, observation.member_of(host))
+        return repairs.join_step(roster, host.name, observation.member_of(host))
     if host in roster.removed:
-        return repairs.readmit(roster, host)
+        return repairs.readmit_step(roster, host)
     if host in roster.held:
         return Command("It starts once the difference between the members is resolved.", WAIT)
     if cause.code in (*stored_data.MOVED, exits.REMOVED.code):
         return ""
     if cause.code == "address_changed" and not cause.next_step:
-        return repairs.readdress(roster, host, is_configured=_has_new_address(observation, host))
+        return repairs.new_address_step(roster, host, is_configured=_has_new_address(observation, host))
     is_alive = observation.responds(host) or host.evidence["frozen"] or _is_at_file_limit(host)
     if is_alive:
         return ""
-    return repairs.start(roster, host, cause.code)
+    return repairs.start_step(roster, host, cause.code)
 
 
 def _failure_causes(observation: Observation, host: MemberHost) -> t.Iterator[Finding]:
@@ -140,7 +140,7 @@ def _failure_causes(observation: Observation, host: MemberHost) -> t.Iterator[Fi
         yield Finding(
             "unit_masked", f"The unit of {name} is masked, so it cannot start.", step, evidence=_service_state(host)
         )
-    yield from stored_data.other_directory(host)
+    yield from stored_data.wrong_directory_findings(host)
     if _has_no_member(observation, host):
         if host.data["state"] == DATA:
             stored = f"its data is that of member {host.data['member_id']}, which the cluster does not list"
@@ -233,14 +233,14 @@ def _exit_findings(host: MemberHost) -> t.Iterator[Finding]:
     """Yields the explanations for a member's exit that its log and files support, the most specific first."""
     evidence = host.evidence
     line = evidence["exit_reason"]
-    reason = exits.exit_of(line)
+    reason = exits.classify_exit(line)
     if evidence["inaccessible"] and reason in (exits.WRONG_OWNERSHIP, exits.UNKNOWN):
         command = f"chown -R {shlex.quote(evidence['user'])} {shlex.join(evidence['inaccessible'])}"
         wrong_owner = exits.WRONG_OWNERSHIP._replace(remedy=f"Run {command} on {host.host}.")
         yield _cannot_run(host, wrong_owner, line, f"another user owns files in {', '.join(evidence['inaccessible'])}")
     if evidence["damage"]:
         yield _cannot_run(host, exits.DAMAGED, line, *evidence["damage"])
-    if reason in exits.OF_DATA and not stored_data.is_about_these_files(host, reason):
+    if reason in exits.OF_DATA and not stored_data.exit_concerns_current_data(host, reason):
         message = f"{host.name} is stopped. Its last failure was with other data than it has now."
         if not host.is_running:
             yield Finding(STOPPED, message, evidence=(line, *_service_state(host)))
@@ -291,7 +291,7 @@ def _crash_findings(roster: Roster, host: MemberHost) -> t.Iterator[Finding]:
         return
     count = f"{len(crashes)} times" if len(crashes) > 1 else "once"
     message = f"{host.name} has crashed or was killed {count} within a day"
-    oom_kills = [crash for crash in crashes if exits.exit_of(crash["reason"]) is exits.OUT_OF_MEMORY]
+    oom_kills = [crash for crash in crashes if exits.classify_exit(crash["reason"]) is exits.OUT_OF_MEMORY]
     if oom_kills:
         code = "out_of_memory"
         message += f": {exits.OUT_OF_MEMORY.summary}"
@@ -301,4 +301,4 @@ def _crash_findings(roster: Roster, host: MemberHost) -> t.Iterator[Finding]:
         remedy = _read_log_step(host)
     latest = (oom_kills or crashes)[-_CRASH_LIMIT:]
     evidence = tuple(f"{crash['time']}: {crash['reason']}" for crash in latest)
-    yield Finding(code, f"{message}.", in_order(remedy, repairs.restart(roster, host)), host.name, evidence)
+    yield Finding(code, f"{message}.", in_order(remedy, repairs.restart_step(roster, host)), host.name, evidence)

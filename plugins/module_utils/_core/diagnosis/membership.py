@@ -23,17 +23,17 @@ def hostless_members(roster: Roster, reported: t.Iterable[Finding]) -> t.Iterato
     steps: dict[str, Text] = {}
     for member in roster.unclaimed:
         if member in roster.missing:
-            steps[label_of(member)] = repairs.outside_group(roster, member)
+            steps[label_of(member)] = repairs.outside_group_step(roster, member)
     for host in observation.blank_hosts.values():
         registered = observation.member_on(host)
         if registered and registered in roster.on_blank_hosts:
-            steps[label_of(registered)] = repairs.join(roster, host["name"], registered)
+            steps[label_of(registered)] = repairs.join_step(roster, host["name"], registered)
     for finding in reported:
         if observation.hosts and finding.code in ("member_unhealthy", "member_unstarted") and finding.member in steps:
             yield finding._replace(next_step=steps[finding.member])
 
 
-def differences(roster: Roster) -> t.Iterator[Finding]:
+def inventory_differences(roster: Roster) -> t.Iterator[Finding]:
     """Yields a finding for each membership change that would make the cluster match its inventory group."""
     observation = roster.seen
     # The plan matches members by name and URL. A host with a member's data is that member, whatever the plan says.
@@ -50,8 +50,8 @@ def differences(roster: Roster) -> t.Iterator[Finding]:
             source = "its configuration" if observation.context == FOREIGN else "the inventory"
             yield Finding("peer_urls_differ", f"{name} has peer URLs that differ from {source}.", _UPDATE, name)
         elif action in (ADD_LEARNER, ADD_VOTER) and name not in hosted_ids:
-            add = advise("Add it ({}).", terms.managed(terms.playbook("deploy")))
-            step = repairs.join(roster, name, None) if observation.hosts else add
+            add = advise("Add it ({}).", terms.unless_managed_elsewhere(terms.playbook("deploy")))
+            step = repairs.join_step(roster, name, None) if observation.hosts else add
             yield Finding("not_a_member", f"{name} is in the inventory group but is not a member.", step, name)
         # The member on an unreachable host only appears to be missing from the group.
         elif action == REMOVE and not observation.unseen and member["id"] not in hosted_ids.values():

@@ -11,7 +11,7 @@ from ..refusals import refusal as codes
 from ..refusals import remedy as actions
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, commands_of, in_order, next_step_in, remedies_of
-from ..refusals.remedy import Command, Remedy, without
+from ..refusals.remedy import Command, Remedy, drop_remedies
 from ..state.finding import FAILURE, Finding
 
 LATER = Advice(Command("Resolve the other findings first, then run quorum.etcd.status again.", actions.WAIT))
@@ -76,7 +76,7 @@ def objection_in(result: t.Mapping[str, t.Any], context: str) -> Objection | Non
     if not refusal or refusal["code"] in _TRANSIENT:
         return None
     # Only the diagnosis has the evidence for a remedy that discards data or a member.
-    safe = without(remedies_of(next_step_in(refusal), context), lambda remedy: remedy.discards)
+    safe = drop_remedies(remedies_of(next_step_in(refusal), context), lambda remedy: remedy.discards)
     return Objection(refusal["code"], refusal["message"], Advice(safe))
 
 
@@ -117,7 +117,7 @@ def _refused_offers(finding: Finding, objections: Objections, context: str) -> l
 
 def _accepted_remedies(step: Text, objections: Objections, context: str, code: str = "") -> Advice:
     """Returns a next step without the remedies whose playbooks would refuse."""
-    return Advice(without(remedies_of(step, context), lambda remedy: offer_in(remedy, code) in objections))
+    return Advice(drop_remedies(remedies_of(step, context), lambda remedy: offer_in(remedy, code) in objections))
 
 
 def _objection_step(objection: Objection, objections: Objections, context: str) -> Text:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ..archive.health import has_archive
-from ..backup.backups import continuing, newest_of
+from ..backup.backups import host_with_newest_backup, members_with_wal_since
 from ..backup.point_in_time import END
 from ..records.evidence import KnownMember
 from ..refusals import refusal as codes
@@ -32,7 +32,7 @@ def outage_step(roster: Roster) -> Text:
             f"etcd still listens at the peer URL of {', '.join(running)}. "
             "Before a recovery, that host must be reachable and in the group, or its etcd must be stopped.",
         )
-    return in_order(*remedies, _last_resort(roster, is_alternative=bool(remedies)))
+    return in_order(*remedies, _last_resort_step(roster, is_alternative=bool(remedies)))
 
 
 def _awaited_voter(roster: Roster) -> KnownMember | None:
@@ -82,7 +82,7 @@ def _first_start_step(roster: Roster, member: KnownMember) -> Text:
     return step
 
 
-def _last_resort(roster: Roster, is_alternative: bool) -> Text:
+def _last_resort_step(roster: Roster, is_alternative: bool) -> Text:
     """Returns the step for a quorum that cannot return: recover from the remaining data, or restore a backup.
 
     `is_alternative` words the step to follow other remedies.
@@ -94,7 +94,7 @@ def _last_resort(roster: Roster, is_alternative: bool) -> Text:
             condition = "Otherwise: " if is_alternative else ""
             return condition + host.distribution.alternative("recover" if with_data else "restore")
     if not with_data:
-        return _restoration(roster)
+        return _restore_step(roster)
     condition = "If the quorum cannot return, recover" if is_alternative else "The quorum cannot return. Recover"
     recovery = advise("{} the cluster from the best remaining data ({}).", condition, terms.RECOVER)
     objection = observation.objection_to(recovery)
@@ -102,14 +102,14 @@ def _last_resort(roster: Roster, is_alternative: bool) -> Text:
     has_usable_data = any(result not in lost for result in with_data)
     if has_usable_data or (objection and objection.code != codes.NO_SURVIVOR):
         return recovery
-    return in_order(recovery, _restoration(roster))
+    return in_order(recovery, _restore_step(roster))
 
 
-def _restoration(roster: Roster) -> Text:
+def _restore_step(roster: Roster) -> Text:
     """Returns the step that restores a backup, with the later writes if a WAL or an archive has them."""
     observation = roster.seen
-    newest = newest_of(observation.backups)
-    if newest and continuing(newest, observation.wals):
+    newest = host_with_newest_backup(observation.backups)
+    if newest and members_with_wal_since(newest, observation.wals):
         replay = terms.playbook("restore", restore_from=newest.path, restore_until=END)
         restore = advise("restore the newest backup with the later writes ({})", replay)
     elif any(map(has_archive, observation.results)):

@@ -8,7 +8,7 @@ from __future__ import annotations
 from ..records.evidence import KnownMember
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import FOREIGN, Advice, Text, advise, either, joined
+from ..refusals.advice import FOREIGN, Advice, Text, advise, either, join_advice
 from ..state.hosts import ABSENT, DATA, EMPTY
 from . import manual
 from .observation import MemberHost
@@ -16,19 +16,19 @@ from .offers import LATER
 from .roster import Roster, label_of, responds
 
 
-def removal(roster: Roster, member: KnownMember) -> Advice:
+def removal_command(roster: Roster, member: KnownMember) -> Advice:
     """Returns the playbook command that removes the member."""
     return terms.playbook("remove", member=roster.selector(member))
 
 
-def before_removal(roster: Roster, member: KnownMember) -> Text:
+def step_before_removal(roster: Roster, member: KnownMember) -> Text:
     """Returns the step that must precede the removal of a member that is down. Empty if there is none."""
     if not roster.joining or member in roster.joining:
         return ""
     return _end_join_step(roster, roster.joining[0])
 
 
-def before_join(roster: Roster) -> Text:
+def step_before_join(roster: Roster) -> Text:
     """Returns the step that must be taken before a host can join the cluster. Empty if there is none."""
     observation = roster.seen
     # The playbooks need every host, and add one member at a time.
@@ -62,7 +62,7 @@ def _end_join_step(roster: Roster, member: KnownMember) -> Text:
     if member in roster.missing or member in roster.members_of([*roster.stopped, *roster.blocked]):
         return LATER
     cause = f"The unfinished join of {label_of(member)} blocks other membership changes. "
-    remove = advise("Remove that member ({}).", removal(roster, member))
+    remove = advise("Remove that member ({}).", removal_command(roster, member))
     if not responds(member) or member in roster.members_of(roster.lost):
         return cause + remove
     return cause + either(advise("Promote it ({}).", terms.manual_promotion(member["id"])), remove)
@@ -71,7 +71,7 @@ def _end_join_step(roster: Roster, member: KnownMember) -> Text:
 def join_commands(roster: Roster, name: str) -> Advice:
     """Returns the commands that give every host without usable data a member. `name` is the member of one of them."""
     removed_first = _to_remove_first(roster)
-    commands = [removal(roster, member) for member in roster.members_of(removed_first)]
+    commands = [removal_command(roster, member) for member in roster.members_of(removed_first)]
     rebuilt = _host_to_replace(roster)
     if rebuilt:
         name = rebuilt.name
@@ -81,10 +81,10 @@ def join_commands(roster: Roster, name: str) -> Advice:
         commands.append(terms.playbook("replace", member=name, **consents))
     else:
         commands.append(terms.playbook("deploy", **_consent_variables(hosts)))
-    return joined(" and then ", commands)
+    return join_advice(" and then ", commands)
 
 
-def after_join(roster: Roster) -> Advice:
+def step_after_join(roster: Roster) -> Advice:
     """Returns the advice to enable the units that will be disabled once the hosts have joined."""
     disabled = [host for host in (*roster.removed, *roster.unjoined) if not host.observed["service"]["enabled"]]
     return manual.enable([*_to_remove_first(roster), *disabled])

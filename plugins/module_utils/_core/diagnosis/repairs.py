@@ -20,14 +20,14 @@ from dataclasses import replace
 from ..records.evidence import KnownMember
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import FOREIGN, Advice, Text, advise, either, in_order, joined
+from ..refusals.advice import FOREIGN, Advice, Text, advise, either, in_order, join_advice
 from ..refusals.remedy import REPLACE_HOSTS, Command
 from ..state.quorum import Quorum
 from . import manual
 from .observation import MemberHost
 from .offers import LATER
 from .outage import outage_step
-from .rejoin import after_join, before_join, before_removal, join_commands, removal
+from .rejoin import join_commands, removal_command, step_after_join, step_before_join, step_before_removal
 from .roster import Roster, label_of, responds
 
 _RESUME = "Start the member (run this playbook again)."
@@ -35,7 +35,7 @@ _INSPECT = "The repair depends on the other hosts. Run quorum.etcd.status so tha
 _WITH_ITS_TOOL = "with the tool that installed it"
 
 
-def start(roster: Roster, host: MemberHost, code: str) -> Text:
+def start_step(roster: Roster, host: MemberHost, code: str) -> Text:
     """Returns the step that starts a member, once the cause with this code is repaired."""
     observation = roster.seen
     if observation.is_resumable:
@@ -71,7 +71,7 @@ def _can_start_all(roster: Roster, host: MemberHost) -> bool:
     return observation.context != FOREIGN or observation.voters != 2
 
 
-def restart(roster: Roster, host: MemberHost) -> Text:
+def restart_step(roster: Roster, host: MemberHost) -> Text:
     """Returns the step that clears the finding about a member's crashes. Suggests a restart only if it is safe."""
     is_safe = roster.seen.cluster.get("healthy") and roster.surviving_quorum.fault_tolerance
     # The playbook would be refused for a finding of the identification.
@@ -80,7 +80,7 @@ def restart(roster: Roster, host: MemberHost) -> Text:
     return "This finding ends with the next deliberate restart, or after a day."
 
 
-def rebuild(roster: Roster, host: MemberHost) -> Text:
+def rebuild_step(roster: Roster, host: MemberHost) -> Text:
     """Returns the step for a member that has lost its data."""
     if roster.is_incomplete:
         return _INSPECT
@@ -91,7 +91,7 @@ def rebuild(roster: Roster, host: MemberHost) -> Text:
     # The operator first decides whether the host of a removed member joins too.
     if roster.removed:
         return LATER
-    return before_join(roster) or _rebuild_now(roster, host)
+    return step_before_join(roster) or _rebuild_now(roster, host)
 
 
 def _rebuild_now(roster: Roster, host: MemberHost) -> Text:
@@ -102,7 +102,7 @@ def _rebuild_now(roster: Roster, host: MemberHost) -> Text:
         remove = terms.playbook("remove", member=host.name, wipe_stale_data="true")
         return advise("Remove the member ({}), and join its host again {}.", remove, _WITH_ITS_TOOL)
     subject = "the member from the others" if len(roster.lost) == 1 else "all members without usable data"
-    return advise("Rebuild {} ({}).{}", subject, join_commands(roster, host.name), after_join(roster))
+    return advise("Rebuild {} ({}).{}", subject, join_commands(roster, host.name), step_after_join(roster))
 
 
 def _can_join(host: MemberHost) -> bool:
@@ -110,17 +110,17 @@ def _can_join(host: MemberHost) -> bool:
     return host.is_operable and not host.manifest
 
 
-def restore_vote(roster: Roster, host: MemberHost) -> Text:
+def restore_vote_step(roster: Roster, host: MemberHost) -> Text:
     """Returns the step for a running member that has lost its vote, or alone ignores the vote of another."""
     if roster.is_incomplete:
         return _INSPECT
     if roster.lost or roster.removed:
         return LATER
     roster = replace(roster, lost=[host])
-    return before_join(roster) or _rebuild_now(roster, host)
+    return step_before_join(roster) or _rebuild_now(roster, host)
 
 
-def resolve(roster: Roster, wrong: t.Container[str]) -> Text:
+def wrong_data_step(roster: Roster, wrong: t.Container[str]) -> Text:
     """Returns the step that rebuilds the members named in `wrong`, whose data differs, and sets that data aside."""
     hosts = [host for host in roster.lost if host.name in wrong]
     if roster.seen.is_corrupt and not roster.seen.unseen:
@@ -128,22 +128,22 @@ def resolve(roster: Roster, wrong: t.Container[str]) -> Text:
     running = [host for host in hosts if host.is_running and not host.evidence["exit_reason"]]
     blocked = [host for host in roster.blocked if host not in roster.held]
     if not (roster.held and running):
-        return rebuild(replace(roster, blocked=blocked), hosts[0])
+        return rebuild_step(replace(roster, blocked=blocked), hosts[0])
     # etcd's initial corruption check keeps the right members from starting while a wrong one runs.
     follow_up: Text = "Then run quorum.etcd.status again."
     if not (roster.seen.unseen or blocked or roster.removed):
         follow_up = _rebuild_now(roster, hosts[0])
     return advise(
         "Stop the wrong members ({}), and start the right ones ({}). Writes fail until a quorum runs. {}",
-        joined(", ", map(manual.stop, running)),
-        joined(", ", (manual.start(host, has_quorum=len(roster.held) == 1) for host in roster.held)),
+        join_advice(", ", map(manual.stop, running)),
+        join_advice(", ", (manual.start(host, has_quorum=len(roster.held) == 1) for host in roster.held)),
         follow_up,
     )
 
 
 def _corrupt_alarm_step(wrong_hosts: t.Sequence[MemberHost]) -> Advice:
     """Returns the step that replaces the members with wrong data while the CORRUPT alarm is active."""
-    removals = joined(" and ", (terms.playbook("remove", member=host.name) for host in wrong_hosts))
+    removals = join_advice(" and ", (terms.playbook("remove", member=host.name) for host in wrong_hosts))
     disarm = terms.playbook("maintain", accept=codes.CORRUPTION_PASSED)
     rejoin: Text = "quorum.etcd.status shows how"
     if len(wrong_hosts) == 1 and _can_join(wrong_hosts[0]):
@@ -152,21 +152,21 @@ def _corrupt_alarm_step(wrong_hosts: t.Sequence[MemberHost]) -> Advice:
     return advise(template, removals, disarm, rejoin)
 
 
-def readmit(roster: Roster, host: MemberHost) -> Text:
+def readmit_step(roster: Roster, host: MemberHost) -> Text:
     """Returns the step for a host with the data of a removed member."""
     leave = manual.drop_hosts([host.host], "Remove")
-    prerequisite = before_join(roster)
+    prerequisite = step_before_join(roster)
     if prerequisite:
         return in_order(advise("{}, unless it is to join again.", leave), prerequisite)
     commands = join_commands(roster, host.name) if _can_join(host) else _WITH_ITS_TOOL
     others = ""
     if len(roster.lost) + len(roster.removed) > 1:
         others = ", together with the other hosts without usable data"
-    rejoin = advise("Wipe its data and join it again{} ({}).{}", others, commands, after_join(roster))
+    rejoin = advise("Wipe its data and join it again{} ({}).{}", others, commands, step_after_join(roster))
     return either(advise("{}.", leave), rejoin)
 
 
-def join(roster: Roster, name: str, member: KnownMember | None) -> Text:
+def join_step(roster: Roster, name: str, member: KnownMember | None) -> Text:
     """Returns the step that joins a host without data as `name`. `member` is its entry in the member list, if any."""
     observation = roster.seen
     if observation.is_resumable:
@@ -179,20 +179,22 @@ def join(roster: Roster, name: str, member: KnownMember | None) -> Text:
         host.name == name and _can_join(host) for host in roster.unjoined
     )
     if not is_operable and member and observation.has_quorum:
-        remove = advise("Remove the member ({}), and join its host {}.", removal(roster, member), _WITH_ITS_TOOL)
-        return before_removal(roster, member) or remove
+        remove = advise(
+            "Remove the member ({}), and join its host {}.", removal_command(roster, member), _WITH_ITS_TOOL
+        )
+        return step_before_removal(roster, member) or remove
     if not is_operable and observation.has_quorum:
         inoperable = [host.host for host in roster.unjoined if not _can_join(host)]
         return manual.install_elsewhere([*observation.blank_hosts, *inoperable] or [name])
     if roster.lost or roster.removed:
         return LATER
-    prerequisite = before_join(roster)
+    prerequisite = step_before_join(roster)
     if prerequisite:
         return prerequisite
-    return advise("Join it to the cluster ({}).{}", join_commands(roster, name), after_join(roster))
+    return advise("Join it to the cluster ({}).{}", join_commands(roster, name), step_after_join(roster))
 
 
-def readdress(roster: Roster, host: MemberHost, is_configured: bool) -> Text:
+def new_address_step(roster: Roster, host: MemberHost, is_configured: bool) -> Text:
     """Returns the step for a member whose address has changed.
 
     `is_configured` says whether the inventory, or the tool that manages the cluster, already has the new address.
@@ -218,10 +220,10 @@ def readdress(roster: Roster, host: MemberHost, is_configured: bool) -> Text:
     if Quorum(available.voters, available.healthy - roster.moved).holds:
         return in_order(set_address, LATER)
     recover = advise("Run {}.", terms.playbook("recover", accept=codes.QUORUM_CAN_RETURN))
-    return in_order("Restore the old addresses if you can.", joined(" ", ("Otherwise:", set_address, recover)))
+    return in_order("Restore the old addresses if you can.", join_advice(" ", ("Otherwise:", set_address, recover)))
 
 
-def unreachable(roster: Roster, host: str) -> Text:
+def unreachable_host_step(roster: Roster, host: str) -> Text:
     """Returns the step for a host that Ansible cannot connect to."""
     observation = roster.seen
     hosted = roster.members_of(observation.hosts)
@@ -239,7 +241,7 @@ def unreachable(roster: Roster, host: str) -> Text:
         follow_up = _INSPECT if roster.is_incomplete else LATER
         return in_order(bring_back, follow_up)
     if own_members:
-        return in_order(bring_back, _retire(roster, own_members[0], "If it is lost"))
+        return in_order(bring_back, _retire_step(roster, own_members[0], "If it is lost"))
     if not (roster.unclaimed or roster.is_incomplete):
         # After a recovery, it has the data of the previous cluster.
         leave = advise("The cluster has no member there, so {}.", manual.drop_hosts([host]))
@@ -247,31 +249,31 @@ def unreachable(roster: Roster, host: str) -> Text:
     # The inventory may have another name for its member.
     steps = []
     for member in roster.unclaimed:
-        if member in roster.missing and before_removal(roster, member) != LATER:
+        if member in roster.missing and step_before_removal(roster, member) != LATER:
             condition = f"If it is lost, and is the host of {label_of(member)} ({', '.join(member['peer_urls'])})"
-            steps.append(_retire(roster, member, condition))
+            steps.append(_retire_step(roster, member, condition))
     return in_order(bring_back, *steps, advise("If it has no member, {}.", manual.drop_hosts([host])))
 
 
-def outside_group(roster: Roster, member: KnownMember) -> Text:
+def outside_group_step(roster: Roster, member: KnownMember) -> Text:
     """Returns the step for a member that is down, and has no host in the group."""
     if roster.is_outage:
         return outage_step(roster)
     if not roster.seen.has_quorum:
         return LATER
     keep_member = manual.add_hosts(roster, [member]) if member["name"] else manual.first_start(roster, member)
-    return in_order(keep_member, _retire(roster, member, "Otherwise"))
+    return in_order(keep_member, _retire_step(roster, member, "Otherwise"))
 
 
-def _retire(roster: Roster, member: KnownMember, condition: str) -> Text:
+def _retire_step(roster: Roster, member: KnownMember, condition: str) -> Text:
     """Returns the step that removes or moves a member whose host will not return. `condition` begins the sentence."""
     for host in roster.seen.hosts:
         if host.distribution:
             return f"{condition}: {host.distribution.alternative('remove')}"
-    prerequisite = before_removal(roster, member)
+    prerequisite = step_before_removal(roster, member)
     if prerequisite:
         return prerequisite
-    remove = advise("{}, remove the member ({}).", condition, removal(roster, member))
+    remove = advise("{}, remove the member ({}).", condition, removal_command(roster, member))
     if not _can_swap(roster, member):
         return remove
     swap = Command("Put a new host in its place in the group", REPLACE_HOSTS, tuple(roster.seen.unreachable))

@@ -25,7 +25,7 @@ _MISSING = (ABSENT, EMPTY, INCOMPLETE)
 _ACKNOWLEDGED = re.compile(r"tocommit\((\d+)\)")
 
 
-def other_directory(host: MemberHost) -> t.Iterator[Finding]:
+def wrong_directory_findings(host: MemberHost) -> t.Iterator[Finding]:
     """Yields a finding if the inventory names a data or WAL directory that the member does not use.
 
     The inspection of that directory then says nothing about the member's data.
@@ -77,7 +77,7 @@ def is_missing(observation: Observation, host: MemberHost) -> bool:
     return bool(is_member) and host.data["state"] in _MISSING
 
 
-def is_about_these_files(host: MemberHost, reason: exits.Exit) -> bool:
+def exit_concerns_current_data(host: MemberHost, reason: exits.Exit) -> bool:
     """Returns whether a logged exit that blames the data concerns the member's current files and process."""
     evidence = host.evidence
     if evidence["data_is_newer"] or host.observed["service"]["state"] == "active":

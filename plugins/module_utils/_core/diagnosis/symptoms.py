@@ -10,7 +10,7 @@ import typing as t
 from ..health.consistency import DIFFERS
 from ..refusals import refusal as codes
 from ..refusals.advice import Advice, Text, commands_of, in_order, next_step_in, remedies_of
-from ..refusals.remedy import without
+from ..refusals.remedy import drop_remedies
 from ..state.finding import Finding, Symptom, finding_of
 from ..state.model import LOGIN_ERRORS
 from . import manual
@@ -46,7 +46,7 @@ _RUNNING = "Its process is running. Check its log, and the network to its client
 _ALL_RUNNING = "etcd is running on all inspected hosts. If they do not form a quorum within a minute, read their logs."
 
 
-def reported(observation: Observation) -> list[Finding]:
+def reported_findings(observation: Observation) -> list[Finding]:
     """Returns the findings of etcd_cluster_info, or its failure."""
     cluster = observation.cluster
     if "concerns" in cluster:
@@ -79,7 +79,7 @@ def _describe_running_members(observation: Observation) -> t.Iterator[str]:
             yield ", and logs: ".join((f"{host.name} {state}", *host.evidence["complaints"][-1:]))
 
 
-def after_split(findings: t.Sequence[Finding], context: str) -> list[Finding]:
+def with_split_as_cause(findings: t.Sequence[Finding], context: str) -> list[Finding]:
     """Returns the findings with any split brain first, as the cause of all findings that rely on the member list."""
     splits = [finding for finding in findings if finding.code == codes.SPLIT_BRAIN]
     if not splits:
@@ -185,7 +185,7 @@ def _is_known_outage(roster: Roster) -> bool:
 def _without_playbooks(step: Text, context: str) -> Text:
     """Returns a next step without the remedies that run a repair playbook, or an empty string if none remain."""
     # A member that needs a start or a recovery has a finding of its own.
-    remedies = without(remedies_of(step, context), lambda remedy: offer_in(remedy) is not None)
+    remedies = drop_remedies(remedies_of(step, context), lambda remedy: offer_in(remedy) is not None)
     if remedies:
         return Advice(remedies)
     return ""

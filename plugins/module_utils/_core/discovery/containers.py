@@ -30,7 +30,7 @@ def is_engine(program: str) -> bool:
     return program.rpartition("/")[2] in ENGINES
 
 
-def controls(command: t.Sequence[str], container: Container) -> bool:
+def controls_container(command: t.Sequence[str], container: Container) -> bool:
     """Returns whether a command, such as `docker start etcd`, runs, starts or stops the container."""
     words = []
     for argument in command[1:]:

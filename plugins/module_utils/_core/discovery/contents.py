@@ -19,7 +19,7 @@ from .files import Files
 from .instance import Instance
 from .launch import given_settings
 from .shell import COMPUTED
-from .units import Directive, Unit, assignments_of, directives_of, readable_files
+from .units import Directive, Unit, assignments_of, directives_of, readable_environment_files
 
 # What systemd and shells set in every process.
 _AMBIENT = re.compile(
@@ -57,7 +57,7 @@ def contents_of(instance: Instance, unit: Unit, files: Files, known_flags: t.Con
 
     `known_flags` are those of the instance's etcd version; None if that is unknown or newer than the collection.
     """
-    unit_patterns, drop_in_patterns = split_patterns(unit)
+    unit_patterns, drop_in_patterns = split_environment_files(unit)
     kept_patterns = [pattern for pattern in unit_patterns if _has_only_unrelated_variables(pattern, unit, files)]
     directives = _kept_directives(unit, kept_patterns)
     still_set = _variables_still_set(unit, (*kept_patterns, *drop_in_patterns), files)
@@ -93,7 +93,7 @@ def _kept_directives(unit: Unit, kept_patterns: t.Iterable[str]) -> list[Directi
 def _variables_still_set(unit: Unit, kept_patterns: t.Iterable[str], files: Files) -> dict[str, str]:
     """Returns the variables that outlast the unit file: those of its drop-ins, and of the kept environment files."""
     variables = {name: unit.environment.get(name, "") for _path, name in drop_in_variables(unit)}
-    for file_variables in readable_files(kept_patterns, files).values():
+    for file_variables in readable_environment_files(kept_patterns, files).values():
         variables.update(file_variables)
     return variables
 
@@ -115,7 +115,7 @@ def drop_in_variables(unit: Unit) -> list[tuple[str, str]]:
     return variables
 
 
-def split_patterns(unit: Unit) -> tuple[tuple[str, ...], tuple[str, ...]]:
+def split_environment_files(unit: Unit) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Returns the EnvironmentFile patterns of the unit file, and those of its drop-ins, which systemd lists last."""
     drop_in_count = sum(
         1 for directive in drop_in_directives(unit) if directive.key == "EnvironmentFile" and directive.value
@@ -127,7 +127,7 @@ def split_patterns(unit: Unit) -> tuple[tuple[str, ...], tuple[str, ...]]:
 def _has_only_unrelated_variables(pattern: str, unit: Unit, files: Files) -> bool:
     """Returns whether the environment files that match a pattern set variables, and none for etcd or its command."""
     names: list[str] = []
-    for variables in readable_files([pattern], files).values():
+    for variables in readable_environment_files([pattern], files).values():
         names.extend(variables)
     return bool(names) and not any(name.startswith("ETCD_") or _expands_variable(unit.command, name) for name in names)
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .containers import Container, controls, is_engine
+from .containers import Container, controls_container, is_engine
 from .files import Files
 from .launch import Launch, is_etcd, is_server, is_within
 from .units import Unit, readable_variables
@@ -23,7 +23,7 @@ _CONTAINER = re.compile(
 )
 
 
-class Neighbor(t.NamedTuple):
+class HostProcess(t.NamedTuple):
     """A process of the host. `group` is its control group."""
 
     pid: int
@@ -62,7 +62,7 @@ def in_unit(group: str, unit: Unit) -> bool:
     )
 
 
-def runs(unit: Unit, process: Process, neighbors: t.Sequence[Neighbor], own_group: str) -> bool:
+def unit_runs_process(unit: Unit, process: Process, neighbors: t.Sequence[HostProcess], own_group: str) -> bool:
     """Returns whether stopping and starting the systemd unit stops and starts the etcd process.
 
     `neighbors` are the host's processes, and `own_group` is the control group of this program.
@@ -77,10 +77,10 @@ def runs(unit: Unit, process: Process, neighbors: t.Sequence[Neighbor], own_grou
         return unit.kills_all and not in_unit(own_group, unit) and server_count <= 1
     if unit.is_active:
         commands += [tuple(unit.command.split()), tuple(unit.stop_command.split())]
-    return any(controls(command, process.container) for command in commands)
+    return any(controls_container(command, process.container) for command in commands)
 
 
-def companions(unit: Unit, neighbors: t.Sequence[Neighbor]) -> list[str]:
+def companion_programs(unit: Unit, neighbors: t.Sequence[HostProcess]) -> list[str]:
     """Returns the programs that stop with the unit, apart from its main process, etcd and a container engine."""
     commands = (
         neighbor.command for neighbor in neighbors if in_unit(neighbor.group, unit) and neighbor.pid != unit.pid

@@ -9,7 +9,7 @@ import typing as t
 
 from ..config.sources import Settings, conflicting_variables, supplied_settings
 from ..state.peer_urls import WILDCARD_ADDRESSES
-from .evidence import Neighbor, Process, companions, may_start_member, runs
+from .evidence import HostProcess, Process, companion_programs, may_start_member, unit_runs_process
 from .files import Files, NotUnderstood, WouldNotStart
 from .launch import Launch, effective_settings, is_within
 from .origins import DISTRIBUTIONS
@@ -32,7 +32,7 @@ class Host(t.NamedTuple):
     units: t.Sequence[Unit] = ()
     manifests: t.Mapping[str, str] = {}
     embedded: t.Mapping[str, bool] = {}
-    neighbors: t.Sequence[Neighbor] = ()
+    neighbors: t.Sequence[HostProcess] = ()
     own_group: str = ""
 
 
@@ -210,7 +210,7 @@ def _supervisor_index(
     # Any user can start a process that names the data directory of another.
     owns_data_dir = running.settings and process.shares_network and process.uid in (0, files.owner_of(running.data_dir))
     for index, instance in enumerate(configured):
-        if instance.unit and runs(instance.unit, process, host.neighbors, host.own_group):
+        if instance.unit and unit_runs_process(instance.unit, process, host.neighbors, host.own_group):
             return index
     if not owns_data_dir:
         return None
@@ -232,7 +232,7 @@ def _merge_process(configured: Instance, running: Instance, process: Process, ho
         problem=running.problem,
         pid=running.pid,
     )
-    if not (unit and runs(unit, process, host.neighbors, host.own_group)):
+    if not (unit and unit_runs_process(unit, process, host.neighbors, host.own_group)):
         # A binary is later run as root, so it is never taken from a process that any user could have started.
         return merged
     image = process.container.image or configured.image
@@ -244,7 +244,7 @@ def _merge_process(configured: Instance, running: Instance, process: Process, ho
         binary="" if image else process.binary,
         image=image,
         next_settings=configured.next_settings or _settings_if_forced(unit, running.settings, files),
-        companions=tuple(companions(unit, host.neighbors)),
+        companions=tuple(companion_programs(unit, host.neighbors)),
     )
 
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 import typing as t
 
 from ..config import flags
-from .contents import drop_in_variables, split_patterns
+from .contents import drop_in_variables, split_environment_files
 from .files import Files
-from .units import Directive, Unit, directives_of, readable_files
+from .units import Directive, Unit, directives_of, readable_environment_files
 
 # The role's unit names its settings and those of the first start before any other file.
 _OWN_FILE_COUNT = 2
@@ -29,9 +29,9 @@ def overrides_of(unit: Unit, files: Files) -> list[Override]:
     if unit.is_managed:
         patterns = unit.environment_files[_OWN_FILE_COUNT:]
     else:
-        _unit_patterns, patterns = split_patterns(unit)
+        _unit_patterns, patterns = split_environment_files(unit)
     overrides = [Override(path, name, None) for path, name in drop_in_variables(unit)]
-    for path, variables in readable_files(patterns, files).items():
+    for path, variables in readable_environment_files(patterns, files).items():
         for name, value in variables.items():
             if flags.flag_name(name) in flags.FLAGS and "PASSWORD" not in name:
                 overrides.append(Override(path, name, value))

@@ -12,17 +12,17 @@ from .origins import DISTRIBUTIONS, renewal_command
 from .supervisors import STATIC_POD, SYSTEMD
 
 
-def blocking_files(instance: InstanceData) -> list[ExpiredFile]:
+def required_expired_files(instance: InstanceData) -> list[ExpiredFile]:
     """Returns the expired certificates and CAs that the member uses, or that this run needs to connect to it."""
     return [file for file in instance.get("expired", ()) if file["required"]]
 
 
-def tool_renewal(instance: InstanceData, of_ca: bool = False) -> str:
+def tool_renewal_advice(instance: InstanceData, of_ca: bool = False) -> str:
     """Returns advice on renewing the certificates with the tool that deployed the instance.
 
     The advice includes the CA if `of_ca` is set, or if a required CA has expired.
     """
-    of_ca = of_ca or any(file["is_ca"] for file in blocking_files(instance))
+    of_ca = of_ca or any(file["is_ca"] for file in required_expired_files(instance))
     if instance["distribution"]:
         return DISTRIBUTIONS[instance["distribution"]].renewal(of_ca)
     command = renewal_command(instance["settings"].get("cert-file", ""), instance["supervisor"]["kind"] == STATIC_POD)
@@ -48,8 +48,8 @@ def renewal_advice(instances: t.Sequence[InstanceData], of_ca: bool = False) -> 
     """
     expired = []
     for instance in instances:
-        expired += blocking_files(instance)
-    tool_advice = tool_renewal(instances[0], of_ca or any(file["is_ca"] for file in expired))
+        expired += required_expired_files(instance)
+    tool_advice = tool_renewal_advice(instances[0], of_ca or any(file["is_ca"] for file in expired))
     if not (all(map(is_adoptable, instances)) and all(file["signer"] for file in expired)):
         return tool_advice
     password = " with etcd_cluster_root_password" if any(instance["authentication"] for instance in instances) else ""

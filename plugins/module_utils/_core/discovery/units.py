@@ -187,7 +187,7 @@ def environment_files(patterns: t.Iterable[str], files: Files) -> dict[str, dict
     return variables_by_path
 
 
-def readable_files(patterns: t.Iterable[str], files: Files) -> dict[str, dict[str, str]]:
+def readable_environment_files(patterns: t.Iterable[str], files: Files) -> dict[str, dict[str, str]]:
     """Returns the variables of each file that the EnvironmentFile patterns match, skipping patterns that fail."""
     variables_by_path: dict[str, dict[str, str]] = {}
     for pattern in patterns:
@@ -202,7 +202,7 @@ def readable_files(patterns: t.Iterable[str], files: Files) -> dict[str, dict[st
 def readable_variables(unit: Unit, files: Files) -> dict[str, str]:
     """Returns the variables that a unit sets with Environment, and in the environment files that can be read."""
     variables = dict(unit.environment)
-    for file_variables in readable_files(unit.environment_files, files).values():
+    for file_variables in readable_environment_files(unit.environment_files, files).values():
         variables.update(file_variables)
     return variables
 

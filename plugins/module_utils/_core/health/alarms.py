@@ -14,7 +14,7 @@ import typing as t
 from ..member.plan import Plan, Verdict
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise, in_order, joined
+from ..refusals.advice import Advice, advise, in_order, join_advice
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
 from ..state.model import CORRUPT, NOSPACE, Alarm, Cluster, Member, Status, hex_id
@@ -22,8 +22,8 @@ from ..state.quorum import alarms_of, has_alarm, quorum_of
 from ..state.steps import COMPACT, DISARM_CORRUPT, DISARM_NOSPACE, Step
 from .concerns import QUOTA_LIMIT_PERCENT
 from .consistency import GUIDE, sides_text, wrong_members
-from .defragmentation import check_all_ready, check_defrag_bug, is_defragmented, steps_for
-from .sides import sides_of
+from .defragmentation import check_all_ready, check_defrag_bug, defragmentation_steps, is_defragmented
+from .sides import group_into_sides
 
 _DISARM: t.Mapping[str, str] = {NOSPACE: DISARM_NOSPACE, CORRUPT: DISARM_CORRUPT}
 _FIND_RIGHT_SIDE = (
@@ -90,7 +90,7 @@ def _check_corruption(cluster: Cluster, hashes: t.Sequence[Hash]) -> Refusal | N
         step = "Bring every voting member back and retry. If this persists, restore a snapshot taken before the alarm."
         return _corruption_undecided(cluster, obstacle, step)
     hash_by_id = {reported.member_id: reported.hash for reported in hashes}
-    sides = sides_of(hash_by_id, lambda first, second: hash_by_id[first] == hash_by_id[second])
+    sides = group_into_sides(hash_by_id, lambda first, second: hash_by_id[first] == hash_by_id[second])
     largest_side = max(sides, key=len)
     common_hash = hash_by_id[largest_side[0]]
     count = len(largest_side)
@@ -111,7 +111,7 @@ def _check_corruption(cluster: Cluster, hashes: t.Sequence[Hash]) -> Refusal | N
             "Remove {} ({}), then run this again with {}. After that, {} can join again with an empty data "
             "directory ({}).",
             names,
-            joined("; ", map(terms.removal, wrong)),
+            join_advice("; ", map(terms.removal, wrong)),
             terms.accept(codes.CORRUPTION_PASSED),
             names,
             Advice("etcd_member with state: present", terms.rebuild(wrong[0].name)),
@@ -179,7 +179,7 @@ def _plan_free_space(cluster: Cluster, options: DisarmOptions, done: t.Sequence[
         return outcome
     warnings = outcome
     due = [member for member in over_limit if member.is_voter and not is_defragmented(member, done)]
-    steps = steps_for(cluster, due)
+    steps = defragmentation_steps(cluster, due)
     if steps:
         outcome = run_checks((lambda: check_defrag_bug(cluster),), options.accept)
         if isinstance(outcome, Refusal):

@@ -29,7 +29,7 @@ from ..state.quorum import (
     quorum_of,
 )
 from ..state.version_skew import describe_skew, minor_text
-from ..tls.expiry import Expiring, expiry_lines
+from ..tls.expiry import ExpiringCertificate, expiry_lines
 
 # Quota usage at which the operator must act. etcd rejects writes at 100%.
 QUOTA_LIMIT_PERCENT = 90
@@ -46,7 +46,7 @@ _COMPARE = "Compare the members' hashes ({}). That keeps the alarm, and names th
 _RENEW = "Renew it, or run quorum.etcd.rotate_certificates if the role has issued it."
 
 
-def concerns(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Finding, ...]:
+def find_concerns(cluster: Cluster, expiring: t.Iterable[ExpiringCertificate] = ()) -> tuple[Finding, ...]:
     """Returns the cluster's health problems, the most severe first, followed by expiring certificates."""
     findings: list[Finding] = []
     for find in _FINDERS:
@@ -155,7 +155,7 @@ def _member_findings(cluster: Cluster) -> t.Iterator[Finding]:
             yield Finding(
                 "member_unstarted",
                 f"The {member.label} is registered, but has not started.",
-                terms.or_removal(advise("Start it ({}).", terms.managed(terms.START)), member),
+                terms.or_removal(advise("Start it ({}).", terms.unless_managed_elsewhere(terms.START)), member),
                 hex_id(member.member_id),
             )
         elif problem and problem.kind != ALARMED:
@@ -255,7 +255,7 @@ def _alarm_findings(cluster: Cluster) -> t.Iterator[Finding]:
                 _describe_sizes(cluster, status) for status in cluster.statuses if status.member_id in member_ids
             )
             yield Finding("alarm", message, alarms.disarm_step(kind), member, sizes)
-        elif alarms.has_outlived_members(cluster):
+        elif alarms.are_corrupt_members_removed(cluster):
             yield Finding(
                 "alarm", message, alarms.disarm_step(kind), member, ("the cluster no longer lists the member",)
             )

@@ -13,7 +13,7 @@ from ..refusals.advice import Advice, Text, advise, in_order
 from ..state.finding import Finding
 from ..state.model import Cluster, Status
 from .concerns import name_of
-from .sides import founders, sides_of, wrong_copies
+from .sides import founding_member_ids, group_into_sides, wrong_copies
 
 # Consecutive status responses, by member ID.
 Readings = t.Mapping[int, t.Sequence[Status]]
@@ -117,7 +117,7 @@ def revision_differences(cluster: Cluster, readings: Readings) -> t.Iterator[Fin
         member_id: f"revision {statuses[-1].revision} at applied index {statuses[-1].raft_applied_index}"
         for member_id, statuses in readings.items()
     }
-    sides = sides_of(readings, lambda first, second: {(first, second), (second, first)}.isdisjoint(conflicts))
+    sides = group_into_sides(readings, lambda first, second: {(first, second), (second, first)}.isdisjoint(conflicts))
     evidence = _evidence_lines(cluster, positions)
     wrong = wrong_members(cluster, sides)
     if conflicts and not wrong:
@@ -149,7 +149,7 @@ def hash_differences(cluster: Cluster, hashes: t.Mapping[int, int], revision: in
 
     `hashes` is keyed by member ID. All cover the same range of revisions.
     """
-    sides = sides_of(hashes, lambda first, second: hashes[first] == hashes[second])
+    sides = group_into_sides(hashes, lambda first, second: hashes[first] == hashes[second])
     evidence = _evidence_lines(cluster, {member_id: f"hash {value}" for member_id, value in hashes.items()})
     wrong = wrong_members(cluster, sides)
     if len(sides) > 1 and not wrong:
@@ -164,7 +164,7 @@ def wrong_members(cluster: Cluster, sides: t.Sequence[t.Sequence[int]]) -> list[
     """Returns the IDs of the members with wrong data, given the IDs grouped by equal data. Empty if undecidable."""
     voters = [voter.member_id for voter in cluster.voters]
     # etcd's API does not show where a member's data came from, so one that has joined later may be a copy.
-    wrong = wrong_copies(sides, voters, founders(cluster.cluster_id, voters))
+    wrong = wrong_copies(sides, voters, founding_member_ids(cluster.cluster_id, voters))
     return sorted(wrong, key=lambda member_id: name_of(cluster, member_id))
 
 
@@ -173,7 +173,7 @@ def sides_text(sides: t.Iterable[t.Iterable[str]]) -> str:
     return " against ".join(sorted(", ".join(sorted(side)) for side in sides))
 
 
-def undecided(summary: str, sides: t.Iterable[t.Iterable[str]], evidence: tuple[str, ...]) -> Finding:
+def undecided_difference(summary: str, sides: t.Iterable[t.Iterable[str]], evidence: tuple[str, ...]) -> Finding:
     """Returns the finding for groups of members whose data differs, when it is unknown which group is right."""
     return Finding(
         DIFFERS,
@@ -188,7 +188,9 @@ def _undecided_by_id(
     cluster: Cluster, summary: str, sides: t.Iterable[t.Iterable[int]], evidence: tuple[str, ...]
 ) -> Finding:
     """Returns the finding for groups of member IDs whose data differs, when it is unknown which group is right."""
-    return undecided(summary, ([name_of(cluster, member_id) for member_id in side] for side in sides), evidence)
+    return undecided_difference(
+        summary, ([name_of(cluster, member_id) for member_id in side] for side in sides), evidence
+    )
 
 
 def _evidence_lines(cluster: Cluster, values: t.Mapping[int, str]) -> tuple[str, ...]:

@@ -80,7 +80,7 @@ def plan_defragmentation(
     )
     if isinstance(outcome, Refusal):
         return outcome
-    return Plan(steps_for(cluster, due), warnings=outcome)
+    return Plan(defragmentation_steps(cluster, due), warnings=outcome)
 
 
 def skipped_members(
@@ -92,7 +92,7 @@ def skipped_members(
     return tuple(skip for skip in skips if skip.reason)
 
 
-def steps_for(cluster: Cluster, due: t.Sequence[Member]) -> tuple[Step, ...]:
+def defragmentation_steps(cluster: Cluster, due: t.Sequence[Member]) -> tuple[Step, ...]:
     """Returns the steps that defragment these members. The leader goes last, after a leadership transfer.
 
     `check_all_ready` must have passed, so that any member that has a vote can take over.

@@ -15,7 +15,7 @@ from ..refusals.refusal import Refusal
 from ..state.finding import Finding, Symptom
 from ..state.model import Cluster, EndpointMetrics, Member, SlowDisk
 from ..state.quorum import delaying_disks, disks_delaying_quorum, is_healthy, may_wait_for_disk
-from .histograms import Limit, excess, since, slower_than, total, upper_bound
+from .histograms import Limit, count_slower_than, describe_slow_events, event_count, events_between, upper_bound
 
 # etcd itself logs each sync that takes over a second. Shorter delays must repeat.
 _VERY_SLOW = Limit(1.024, 1, 0.5)
@@ -34,7 +34,7 @@ class DiskWatch(t.NamedTuple):
     first: EndpointMetrics
     latest: EndpointMetrics
 
-    def updated(self, reading: EndpointMetrics) -> DiskWatch:
+    def with_reading(self, reading: EndpointMetrics) -> DiskWatch:
         """Returns the watch with a new latest reading, unless the reading has failed or is from another process."""
         # Another process may respond after a restart, or behind a load balancer.
         if (reading.member_id, reading.started_at) != (self.first.member_id, self.first.started_at):
@@ -43,11 +43,11 @@ class DiskWatch(t.NamedTuple):
 
     def slow_disk(self) -> SlowDisk | None:
         """Returns the evidence that the disk was slow between the two readings, or None if it was not."""
-        fsyncs = since(self.first.fsyncs, self.latest.fsyncs)
-        commits = since(self.first.commits, self.latest.commits)
+        fsyncs = events_between(self.first.fsyncs, self.latest.fsyncs)
+        commits = events_between(self.first.commits, self.latest.commits)
         figures = (
-            excess("new WAL fsyncs", fsyncs, (_VERY_SLOW, _SLOW)),
-            excess("new backend commits", commits, (_VERY_SLOW,)),
+            describe_slow_events("new WAL fsyncs", fsyncs, (_VERY_SLOW, _SLOW)),
+            describe_slow_events("new backend commits", commits, (_VERY_SLOW,)),
         )
         if not any(figures):
             return None
@@ -64,22 +64,22 @@ class DiskWatch(t.NamedTuple):
         time_limit = min(1 + _SLOW.events * slowest, MAX_WATCH_SECONDS)
         if self.slow_disk() or seconds >= time_limit:
             return False
-        fsyncs = since(self.first.fsyncs, self.latest.fsyncs)
-        fast_fsyncs = total(fsyncs) - slower_than(fsyncs, _SLOW.seconds)
+        fsyncs = events_between(self.first.fsyncs, self.latest.fsyncs)
+        fast_fsyncs = event_count(fsyncs) - count_slower_than(fsyncs, _SLOW.seconds)
         if not fast_fsyncs:
             return True
         # The database may be on another disk than the WAL. An idle member need not commit, so this takes a symptom.
-        has_committed = total(self.latest.commits) > total(self.first.commits)
-        was_slow = slower_than(self.first.commits, _VERY_SLOW.seconds) > 0
+        has_committed = event_count(self.latest.commits) > event_count(self.first.commits)
+        was_slow = count_slower_than(self.first.commits, _VERY_SLOW.seconds) > 0
         return was_slow and not has_committed and has_symptom
 
 
 def has_been_slow(metrics: EndpointMetrics) -> bool:
     """Returns whether a member has had enough slow syncs since its start for its disk to be worth watching."""
     return (
-        slower_than(metrics.fsyncs, _SLOW.seconds) >= _SLOW.events
-        or slower_than(metrics.fsyncs, _VERY_SLOW.seconds) > 0
-        or slower_than(metrics.commits, _VERY_SLOW.seconds) > 0
+        count_slower_than(metrics.fsyncs, _SLOW.seconds) >= _SLOW.events
+        or count_slower_than(metrics.fsyncs, _VERY_SLOW.seconds) > 0
+        or count_slower_than(metrics.commits, _VERY_SLOW.seconds) > 0
     )
 
 
@@ -88,15 +88,15 @@ def has_symptom(cluster: Cluster) -> bool:
     return not cluster.has_quorum or any(may_wait_for_disk(cluster, member) for member in cluster.members)
 
 
-def remedy(names: str) -> str:
+def slow_disk_remedy(names: str) -> str:
     """Returns the next step for the slow disks of the named members."""
     return f"Move other workloads off the disk of {names}, or give etcd a faster one."
 
 
-def delaying_writes(name: str, evidence: t.Sequence[str], explains: tuple[Symptom, ...]) -> Finding:
+def slow_disk_finding(name: str, evidence: t.Sequence[str], explains: tuple[Symptom, ...]) -> Finding:
     """Returns the finding for a disk that was slow while it was watched."""
     message = f"The disk of {name} is delaying writes."
-    return Finding("slow_disk", message, remedy(name), name, tuple(evidence), explains)
+    return Finding("slow_disk", message, slow_disk_remedy(name), name, tuple(evidence), explains)
 
 
 def symptoms_of(cluster: Cluster, owner: Member) -> tuple[Symptom, ...]:
@@ -118,7 +118,7 @@ def symptoms_of(cluster: Cluster, owner: Member) -> tuple[Symptom, ...]:
     return tuple(symptoms)
 
 
-def may_explain(cluster: Cluster, refusal: Refusal) -> bool:
+def slow_disk_may_explain(cluster: Cluster, refusal: Refusal) -> bool:
     """Returns whether a slow disk could be the cause of this refusal, so that the disks are worth watching."""
     if refusal.code in _OF_TARGET:
         return True
@@ -137,10 +137,10 @@ def with_disk_as_cause(cluster: Cluster, refusal: Refusal, target: Member | None
         for member in _blocking_members(cluster, refusal, target, leaves):
             owners += delaying_disks(cluster, member)
     slow = {disk.member_id: disk for disk in cluster.slow_disks}
-    return blaming(refusal, {owner.label: slow[owner.member_id] for owner in owners})
+    return with_stalling_disks(refusal, {owner.label: slow[owner.member_id] for owner in owners})
 
 
-def blaming(refusal: Refusal, disks: t.Mapping[str, SlowDisk]) -> Refusal | None:
+def with_stalling_disks(refusal: Refusal, disks: t.Mapping[str, SlowDisk]) -> Refusal | None:
     """Returns the refusal with the evidence and the next step for the disks that stall, or None if none stalls.
 
     `disks` is keyed by member name or URL.
@@ -149,7 +149,9 @@ def blaming(refusal: Refusal, disks: t.Mapping[str, SlowDisk]) -> Refusal | None
     if not names:
         return None
     figures = [f"on {name}, {disks[name].evidence[0]}" for name in names]
-    return refusal._replace(message="; ".join((refusal.message, *figures)), next_step=remedy(" and ".join(names)))
+    return refusal._replace(
+        message="; ".join((refusal.message, *figures)), next_step=slow_disk_remedy(" and ".join(names))
+    )
 
 
 def _blocking_members(cluster: Cluster, refusal: Refusal, target: Member | None, leaves: bool) -> list[Member]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from ..state.model import Cluster, hex_id
 from ..state.quorum import ALARMED, READY_LAG, alarms_of, diagnosis, lag_of, quorum_of
 from ..state.versions import CRITICAL_BUGS, affected
-from ..tls.expiry import Expiring, expiry_lines
+from ..tls.expiry import ExpiringCertificate, expiry_lines
 
 MEMBER_DOWN = "member_down"
 MEMBER_BACK = "member_back"
@@ -64,7 +64,7 @@ class WatchState:
     pending: t.Mapping[Event, int] = field(default_factory=dict)
 
 
-def current_conditions(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Event, ...]:
+def current_conditions(cluster: Cluster, expiring: t.Iterable[ExpiringCertificate] = ()) -> tuple[Event, ...]:
     """Returns the conditions of the cluster and its certificates that need attention now."""
     conditions: list[Event] = []
     for find in _FINDERS:

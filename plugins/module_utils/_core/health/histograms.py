@@ -22,36 +22,36 @@ class Limit(t.NamedTuple):
     share: float
 
     def is_reached(self, histogram: Histogram) -> bool:
-        return slower_than(histogram, self.seconds) >= max(self.events, self.share * total(histogram))
+        return count_slower_than(histogram, self.seconds) >= max(self.events, self.share * event_count(histogram))
 
 
-def total(histogram: Histogram) -> int:
+def event_count(histogram: Histogram) -> int:
     """Returns the number of events in a cumulative histogram."""
     return max((count for _bound, count in histogram), default=0)
 
 
-def slower_than(histogram: Histogram, seconds: float) -> int:
+def count_slower_than(histogram: Histogram, seconds: float) -> int:
     """Returns the number of events that took longer than `seconds`, rounded up to the bound of a bucket."""
-    all_events = total(histogram)
+    all_events = event_count(histogram)
     fast_events = min((count for bound, count in histogram if bound >= seconds), default=all_events)
     return all_events - fast_events
 
 
 def upper_bound(histogram: Histogram, share: float = 1.0) -> float:
     """Returns the seconds within which this share of the events ended, which may be infinite."""
-    return min((bound for bound, count in histogram if count >= share * total(histogram)), default=0.0)
+    return min((bound for bound, count in histogram if count >= share * event_count(histogram)), default=0.0)
 
 
-def since(earlier: Histogram, later: Histogram) -> Histogram:
+def events_between(earlier: Histogram, later: Histogram) -> Histogram:
     """Returns the histogram of the events between two readings of one process."""
     before = dict(earlier)
     return tuple((bound, count - before.get(bound, 0)) for bound, count in later)
 
 
-def excess(events: str, histogram: Histogram, limits: t.Sequence[Limit]) -> str:
+def describe_slow_events(events: str, histogram: Histogram, limits: t.Sequence[Limit]) -> str:
     """Describes the first limit that is reached, as in `3 of 5 WAL fsyncs took over 128 ms`. Empty if none is."""
     for limit in limits:
         if limit.is_reached(histogram):
-            slow = slower_than(histogram, limit.seconds)
-            return f"{slow} of {total(histogram)} {events} took over {limit.seconds * 1000:.0f} ms"
+            slow = count_slower_than(histogram, limit.seconds)
+            return f"{slow} of {event_count(histogram)} {events} took over {limit.seconds * 1000:.0f} ms"
     return ""

@@ -17,7 +17,7 @@ from ..state.finding import Finding
 from ..state.model import Cluster, EndpointMetrics, Histogram, hex_id
 from . import disks
 from .concerns import name_of
-from .histograms import Limit, excess, upper_bound
+from .histograms import Limit, describe_slow_events, upper_bound
 
 # A disk that stalls, and one that is always slow.
 _FSYNC = (Limit(0.128, 10, 0.01), Limit(0.032, 50, 0.5))
@@ -57,22 +57,25 @@ def _slow_disk_findings(cluster: Cluster) -> t.Iterator[Finding]:
     for member in sorted(cluster.members, key=lambda member: member.name):
         name = name_of(cluster, member.member_id)
         metrics = metrics_of.get(member.member_id, EndpointMetrics())
-        figures = (excess("WAL fsyncs", metrics.fsyncs, _FSYNC), excess("backend commits", metrics.commits, _COMMIT))
+        figures = (
+            describe_slow_events("WAL fsyncs", metrics.fsyncs, _FSYNC),
+            describe_slow_events("backend commits", metrics.commits, _COMMIT),
+        )
         evidence = tuple(filter(None, figures))
         if member.member_id in slow_now:
             evidence = (*slow_now[member.member_id], *evidence)
             # Only a disk that is slow now explains other findings.
-            yield disks.delaying_writes(name, evidence, disks.symptoms_of(cluster, member))
+            yield disks.slow_disk_finding(name, evidence, disks.symptoms_of(cluster, member))
         elif evidence:
             message = f"The disk of {name} has delayed writes since the member started."
-            yield Finding("slow_disk", message, disks.remedy(name), name, evidence)
+            yield Finding("slow_disk", message, disks.slow_disk_remedy(name), name, evidence)
 
 
 def _slow_peer_findings(cluster: Cluster, members: t.Sequence[tuple[str, EndpointMetrics]]) -> t.Iterator[Finding]:
     """Yields one finding if round trips between members have been slow. `members` has each name with its metrics."""
     round_trips = _round_trips_by_link(cluster, members)
     evidence = {
-        (source, target): excess(f"round trips from {source} to {target}", histogram, _ROUND_TRIP)
+        (source, target): describe_slow_events(f"round trips from {source} to {target}", histogram, _ROUND_TRIP)
         for (source, target), histogram in round_trips.items()
     }
     slow_links = sorted(link for link in round_trips if evidence[link])

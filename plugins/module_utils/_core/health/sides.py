@@ -21,7 +21,7 @@ T = t.TypeVar("T")
 _MAX_SEARCHED = 9
 
 
-def sides_of(copies: t.Iterable[T], agree: t.Callable[[T, T], bool]) -> list[list[T]]:
+def group_into_sides(copies: t.Iterable[T], agree: t.Callable[[T, T], bool]) -> list[list[T]]:
     """Groups copies of a database into sides whose copies all `agree` with each other.
 
     The copies must come newest first. A copy that is too old to tell two sides apart belongs to neither.
@@ -54,7 +54,7 @@ def wrong_copies(sides: t.Sequence[t.Sequence[T]], voters: t.Collection[T], inde
     return []
 
 
-def founders(cluster_id: int, member_ids: t.Iterable[int]) -> frozenset[int]:
+def founding_member_ids(cluster_id: int, member_ids: t.Iterable[int]) -> frozenset[int]:
     """Returns the IDs of the members that have bootstrapped the cluster. Empty once one of them has been removed."""
     candidates = sorted(member_ids)[:_MAX_SEARCHED]
     for size in range(len(candidates), 0, -1):

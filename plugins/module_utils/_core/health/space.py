@@ -52,7 +52,7 @@ def _bytes_to_defragment(size_in_use: int) -> int:
     return size_in_use * 10 // 9 + _RESERVE_BYTES
 
 
-def after_failure(cluster: Cluster, step: Step, error: str) -> Text:
+def failed_defragmentation_step(cluster: Cluster, step: Step, error: str) -> Text:
     """Returns the next step after a defragmentation has failed or was not confirmed. `error` is etcd's own text."""
     needed = size_text(_bytes_to_defragment(t.cast(Status, cluster.status_of(step.member_id)).db_size_in_use))
     is_full = "no space left" in error or "quota exceeded" in error
@@ -78,7 +78,7 @@ class Space(t.NamedTuple):
     usage: t.Callable[[], KeyUsage] | None = None
     accept: t.Container[str] = ()
 
-    def checked(self, verdict: Verdict, cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
+    def check_plan(self, verdict: Verdict, cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
         """Returns a maintenance plan, or a refusal if a member lacks the disk space for its defragmentation.
 
         If `verdict` is already a refusal for a full database, the largest key prefixes are added to its message.
@@ -116,7 +116,7 @@ class Space(t.NamedTuple):
         if not lacking:
             return None
         causes = (f"{room.name} needs {size_text(size)} and has {size_text(room.free)}" for room, size in lacking)
-        steps = (free_step(room.name, room.path, size + _RESERVE_BYTES, room.leftovers) for room, size in lacking)
+        steps = (free_space_step(room.name, room.path, size + _RESERVE_BYTES, room.leftovers) for room, size in lacking)
         return Refusal(
             codes.DISK_FULL,
             f"cannot defragment without disk space for a copy of the data: {'; '.join(causes)}",
@@ -125,7 +125,7 @@ class Space(t.NamedTuple):
         )
 
 
-def free_step(name: str, path: str, needed: int, leftovers: t.Iterable[str]) -> str:
+def free_space_step(name: str, path: str, needed: int, leftovers: t.Iterable[str]) -> str:
     """Returns the next step that makes `needed` bytes available. `leftovers` are copies from a defragmentation."""
     megabytes = (needed + _MEGABYTE - 1) // _MEGABYTE
     # The step names the goal, because deleted files may first refill the blocks that are reserved for root.

@@ -57,7 +57,7 @@ def check_not_corrupt(cluster: Cluster) -> Refusal | None:
     return Refusal(codes.CORRUPTION_UNDECIDED, "the CORRUPT alarm is active", next_step, final=True)
 
 
-def own_part(verdict: Verdict, cluster: Cluster, member: str, unchanged_for: float) -> Verdict:
+def plan_for_own_member(verdict: Verdict, cluster: Cluster, member: str, unchanged_for: float) -> Verdict:
     """Returns the part of a maintenance plan for the timer on the host of `member`. Refuses until its turn has come.
 
     `unchanged_for` is the number of seconds for which the plan has not changed. An alarm blocks the cluster's lock, so
@@ -87,7 +87,9 @@ def own_part(verdict: Verdict, cluster: Cluster, member: str, unchanged_for: flo
     return verdict._replace(steps=tuple(steps))
 
 
-def unattended(verdict: Verdict, cluster: Cluster, other_run: Refusal | None, accept: t.Container[str]) -> Verdict:
+def check_unattended_plan(
+    verdict: Verdict, cluster: Cluster, other_run: Refusal | None, accept: t.Container[str]
+) -> Verdict:
     """Returns a maintenance plan if a timer may apply it now, or else a refusal.
 
     `other_run` is the refusal for a playbook run that may be in progress, if there is one.

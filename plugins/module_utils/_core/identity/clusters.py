@@ -66,7 +66,7 @@ class HostedCluster(t.NamedTuple):
     def replaced_ids(self) -> set[str]:
         return {replaced_id for evidence in self.hosts for replaced_id in evidence.replaced_ids}
 
-    def succeeds(self, predecessor: HostedCluster) -> bool:
+    def has_replaced(self, predecessor: HostedCluster) -> bool:
         """Returns whether this cluster has replaced `predecessor`, as by a restore."""
         if self.names and predecessor.names and self.names.isdisjoint(predecessor.names):
             return False
@@ -94,7 +94,7 @@ class Identification(t.NamedTuple):
         return [cluster for cluster in self.clusters if cluster.is_running] == [self.current]
 
     def successor_of(self, cluster: HostedCluster) -> HostedCluster | None:
-        return next((candidate for candidate in self.clusters if candidate.succeeds(cluster)), None)
+        return next((candidate for candidate in self.clusters if candidate.has_replaced(cluster)), None)
 
     def describe(self, cluster: HostedCluster) -> str:
         """Returns a cluster's ID, hosts and state as text for a message."""
@@ -119,7 +119,7 @@ class Identification(t.NamedTuple):
         return Refusal(codes.CLUSTER_ID_MISMATCH, message, next_step)
 
 
-def identify(hosts: t.Iterable[Evidence]) -> Identification:
+def identify_clusters(hosts: t.Iterable[Evidence]) -> Identification:
     """Groups the hosts by cluster, and decides which cluster is the current one."""
     ordered = sorted(hosts, key=lambda evidence: evidence.host)
     clusters = _group_by_cluster((host.cluster_id, host) for host in ordered if host.cluster_id)
@@ -128,13 +128,13 @@ def identify(hosts: t.Iterable[Evidence]) -> Identification:
         (host.recorded_id, host) for host in ordered if not host.cluster_id and host.recorded_id not in known_ids
     )
     # A successor whose disk is not mounted still has the newer writes.
-    clusters += tuple(cluster for cluster in without_data if any(map(cluster.succeeds, clusters)))
+    clusters += tuple(cluster for cluster in without_data if any(map(cluster.has_replaced, clusters)))
     return Identification(clusters, _current_cluster(clusters))
 
 
 def _current_cluster(clusters: t.Sequence[HostedCluster]) -> HostedCluster | None:
     """Returns the cluster that none has replaced or, among several such, the only running one. None if in doubt."""
-    unreplaced = [cluster for cluster in clusters if not any(rival.succeeds(cluster) for rival in clusters)]
+    unreplaced = [cluster for cluster in clusters if not any(rival.has_replaced(cluster) for rival in clusters)]
     if len(unreplaced) == 1:
         return unreplaced[0]
     running = [cluster for cluster in unreplaced if cluster.is_running]

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 from collections import defaultdict
 
-from .patterns import covering_prefix, escaped
+from .patterns import covering_prefix, exact_pattern
 from .writes import Deletion
 
 # A prefix replaces more patterns than these: for its own keys, for all keys below it, and if it has no wider prefix.
@@ -25,17 +25,17 @@ class Target(t.NamedTuple):
 
 
 def prefix_pattern(prefix: bytes) -> str:
-    return f"{escaped(prefix)}*"
+    return f"{exact_pattern(prefix)}*"
 
 
 def target_of(deletion: Deletion) -> Target:
     """Returns the pattern that selects a deleted key, or covers a deleted range."""
     if deletion.range_end:
         return Target(prefix_pattern(covering_prefix(deletion.key, deletion.range_end)), deletion.prefixes)
-    return Target(escaped(deletion.key), deletion.prefixes)
+    return Target(exact_pattern(deletion.key), deletion.prefixes)
 
 
-def cover(targets: t.Iterable[Target]) -> tuple[Target, ...]:
+def covering_targets(targets: t.Iterable[Target]) -> tuple[Target, ...]:
     """Returns few patterns that cover all targets, by using a shared prefix wherever there are too many to list."""
     chosen = {target.pattern: target for target in targets}
     targets_by_prefix: dict[bytes, list[Target]] = defaultdict(list)

@@ -10,7 +10,7 @@ import typing as t
 
 from ..records.keys import DeletionData, KeyCount
 from .bursts import SERIES, SHORT_LIFE, Burst
-from .coverage import Target, cover, prefix_pattern, target_of
+from .coverage import Target, covering_targets, prefix_pattern, target_of
 from .patterns import prefix_end, printable, range_text
 from .writes import Deletion
 
@@ -48,7 +48,7 @@ class Group(t.NamedTuple):
             begun=min(self.begun, rest.begun),
             last_entry=max(self.last_entry, rest.last_entry),
             key_count=self.key_count + rest.key_count,
-            targets=cover(self.targets + rest.targets),
+            targets=covering_targets(self.targets + rest.targets),
             score=self.score + rest.score,
             is_selected=self.is_selected or rest.is_selected,
             newer=_add_counts(self.newer, rest.newer),
@@ -80,7 +80,7 @@ def summarize(burst: Burst) -> Group:
         last_entry=deletions[-1].entry,
         user=deletions[0].user,
         key_count=burst.key_count,
-        targets=cover(map(target_of, deletions)),
+        targets=covering_targets(map(target_of, deletions)),
         areas=frozenset(map(_widest_pattern, deletions)),
         score=_accident_score(burst),
         is_selected=any(deletion.is_selected for deletion in deletions),

@@ -72,7 +72,7 @@ class Selection:
         return any(pattern.may_overlap(key, range_end) for pattern in self.patterns)
 
 
-def escaped(key: bytes) -> str:
+def exact_pattern(key: bytes) -> str:
     """Returns the pattern that matches only this key."""
     return _UNSAFE.sub(lambda match: rb"\x%02x" % match[0][0], key).decode()
 
@@ -129,4 +129,4 @@ def patterns_text(patterns: t.Iterable[str]) -> str:
 def _without_controls(content: bytes) -> str:
     """Decodes UTF-8, with hexadecimal escapes for invalid bytes and unprintable characters."""
     text = content.decode("utf-8", "backslashreplace")
-    return "".join(character if character.isprintable() else escaped(character.encode()) for character in text)
+    return "".join(character if character.isprintable() else exact_pattern(character.encode()) for character in text)

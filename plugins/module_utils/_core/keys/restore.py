@@ -107,7 +107,7 @@ def first_names(keys: KeyCount, limit: int) -> list[str]:
     return names
 
 
-def listed(keys: KeyCount, limit: int = _NAMES_IN_SENTENCE) -> str:
+def describe_key_count(keys: KeyCount, limit: int = _NAMES_IN_SENTENCE) -> str:
     """Returns the number of keys, with the first names in parentheses."""
     return f"{count_text(keys['count'])} ({', '.join(first_names(keys, limit))})"
 

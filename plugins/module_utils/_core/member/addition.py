@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from ..refusals import alarms, terms
 from ..refusals import refusal as codes
-from ..refusals.advice import Advice, advise, either, joined
-from ..refusals.quorum import endpoints_remedy, labels, unhealthy_voters, would_lose_quorum
+from ..refusals.advice import Advice, advise, either, join_advice
+from ..refusals.quorum import endpoints_remedy, join_labels, unhealthy_voters, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import CORRUPT, Cluster, hex_id
@@ -52,7 +52,7 @@ def _lacking_options(identity: Identity) -> Advice:
         changes.append(Advice("set peer_urls", ""))
     if identity.member_ids:
         changes.append(Advice("omit member_id", ""))
-    return joined(" and ", changes)
+    return join_advice(" and ", changes)
 
 
 def learners_supported(cluster: Cluster, step: Step) -> Refusal | None:
@@ -103,11 +103,11 @@ def version_allows_add(cluster: Cluster, step: Step) -> Refusal | None:
     return Refusal(
         codes.REMOVE_UNHEALTHY_FIRST,
         "cannot {} while {} is down: on etcd {} {}".format(
-            step, labels(down), ", ".join(affected_versions), versions.ADD_NEEDS_EVERY_VOTER.summary
+            step, join_labels(down), ", ".join(affected_versions), versions.ADD_NEEDS_EVERY_VOTER.summary
         ),
         endpoints_remedy(cluster, down)
         or either(
-            advise("Start {} again ({}).", labels(down), terms.START),
+            advise("Start {} again ({}).", join_labels(down), terms.START),
             advise("Remove it first ({}).", terms.removal(down[0])),
             f"Upgrade to etcd {versions.ADD_NEEDS_EVERY_VOTER.fixed_versions}.",
         ),
@@ -123,7 +123,7 @@ def no_corrupt_alarm(cluster: Cluster, step: Step) -> Refusal | None:
     before = quorum_of(cluster)
     alarmed_ids = {alarm.member_id for alarm in alarms_of(cluster) if alarm.kind == CORRUPT}
     members = " and ".join(_label_or_id(cluster, member_id) for member_id in sorted(alarmed_ids))
-    if alarms.has_outlived_members(cluster):
+    if alarms.are_corrupt_members_removed(cluster):
         next_step = alarms.disarm_step(CORRUPT)
     else:
         next_step = advise(

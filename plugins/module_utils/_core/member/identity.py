@@ -17,7 +17,7 @@ from ..refusals import terms
 from ..refusals.advice import Advice, advise, in_order
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
-from ..state.peer_urls import addresses, comparable
+from ..state.peer_urls import addresses, comparable_urls
 
 _HEXADECIMAL = re.compile(r"(0x)?[0-9a-f]{1,16}", re.IGNORECASE)
 _DECIMAL = re.compile(r"[0-9]{1,20}")
@@ -139,8 +139,8 @@ def _check_partial_url_match(cluster: Cluster, identity: Identity) -> Refusal | 
 
 
 def _with_urls(cluster: Cluster, peer_urls: tuple[str, ...]) -> list[Member]:
-    wanted = comparable(peer_urls)
-    return [member for member in cluster.members if wanted and comparable(member.peer_urls) == wanted]
+    wanted = comparable_urls(peer_urls)
+    return [member for member in cluster.members if wanted and comparable_urls(member.peer_urls) == wanted]
 
 
 def _single_match(identity: Identity, attribute: str, matches: list[Member]) -> Member | Refusal | None:

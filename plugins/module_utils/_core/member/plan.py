@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from ..refusals.advice import Text
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
-from ..state.peer_urls import comparable
+from ..state.peer_urls import comparable_urls
 from ..state.steps import Step
 from .identity import Identity
 
@@ -59,7 +59,7 @@ class Goal:
 
 def has_peer_urls(target: Member, goal: Goal) -> bool:
     """Returns whether the member has exactly the goal's peer URLs, or the goal specifies none."""
-    return not goal.identity.peer_urls or comparable(target.peer_urls) == comparable(goal.identity.peer_urls)
+    return not goal.identity.peer_urls or comparable_urls(target.peer_urls) == comparable_urls(goal.identity.peer_urls)
 
 
 def needs_release_check(goal: Goal, target: Member) -> bool:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ..deploy.move import START
-from ..refusals.quorum import vote_lost
+from ..refusals.quorum import check_vote_not_lost
 from ..refusals.refusal import FINAL, WAIT, Check, Refusal, run_checks
 from ..state.model import Cluster, Member
 from ..state.projection import without_nospace
@@ -152,7 +152,7 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
         return _checked_plan(
             goal,
             Plan(target=target),
-            (lambda: promotion.voter_started(cluster, target), lambda: vote_lost(cluster, target)),
+            (lambda: promotion.voter_started(cluster, target), lambda: check_vote_not_lost(cluster, target)),
         )
     step = Step(PROMOTE, target.member_id, target.name or goal.identity.name, target.peer_urls)
     warnings = (*plan_warnings.promotion_warnings(cluster.versions), *reachability.unverified_warnings(cluster, target))

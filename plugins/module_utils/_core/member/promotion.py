@@ -11,7 +11,7 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise
 from ..refusals.peer_urls import first_start_remedy, replaced_remedy, with_source_address_check
-from ..refusals.quorum import endpoints_remedy, labels, snapshot_remedy, would_lose_quorum
+from ..refusals.quorum import endpoints_remedy, join_labels, snapshot_remedy, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import Cluster, Member, hex_id
@@ -36,7 +36,7 @@ def promote_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
     """Returns the refusal for the promotion of a member that does not exist, or has no name yet."""
     unnamed = unnamed_candidates(cluster, identity)
     if unnamed:
-        problem = f"no member has that name, but the {labels(unnamed)} has none until its first start"
+        problem = f"no member has that name, but the {join_labels(unnamed)} has none until its first start"
         next_step = Advice(
             f"To wait for that member, set peer_urls: [{', '.join(unnamed[0].peer_urls)}] in this task",
             terms.FIRST_START,
@@ -44,7 +44,8 @@ def promote_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
     else:
         problem = "it is not a member"
         next_step = advise(
-            "Add it first ({}) and start it", Advice("state: present", terms.managed("quorum.etcd.deploy"))
+            "Add it first ({}) and start it",
+            Advice("state: present", terms.unless_managed_elsewhere("quorum.etcd.deploy")),
         )
     return Refusal(
         codes.MEMBER_NOT_FOUND,

@@ -13,7 +13,7 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.peer_urls import describe_unreachable, has_client_url_as_peer_url, unreachable_remedy
-from ..refusals.quorum import labels
+from ..refusals.quorum import join_labels
 from ..refusals.refusal import Refusal
 from ..state.link_evidence import PROBE_SECONDS
 from ..state.model import BROKEN, SUSPECT, UNKNOWN, UNTESTED, WORKING, Cluster, Link, Member
@@ -129,7 +129,7 @@ def _links_to(cluster: Cluster, learner: Member, *states: str) -> list[Link]:
 
 def _source_labels(cluster: Cluster, links: list[Link]) -> str:
     source_ids = {link.source_id for link in links}
-    return labels([voter for voter in cluster.voters if voter.member_id in source_ids])
+    return join_labels([voter for voter in cluster.voters if voter.member_id in source_ids])
 
 
 def _broken_links_refusal(cluster: Cluster, learner: Member, links: list[Link]) -> Refusal:

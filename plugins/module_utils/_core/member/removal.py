@@ -15,8 +15,8 @@ from ..state.projection import project, without_nospace
 from ..state.quorum import (
     Quorum,
     is_healthy,
+    members_without_vote,
     quorum_of,
-    without_vote,
 )
 from ..state.steps import Step
 from .identity import Identity
@@ -45,7 +45,7 @@ def id_not_rounded(cluster: Cluster, identity: Identity) -> Refusal | None:
 
 def not_last_voter(cluster: Cluster, target: Member) -> Refusal | None:
     """Refuses to remove the only member that can vote."""
-    remaining = set(cluster.voters) - {target, *without_vote(cluster)}
+    remaining = set(cluster.voters) - {target, *members_without_vote(cluster)}
     if target.is_learner or remaining:
         return None
     return Refusal(

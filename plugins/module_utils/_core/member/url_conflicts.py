@@ -52,7 +52,7 @@ def peer_urls_routable(cluster: Cluster, step: Step) -> Refusal | None:
         loopback_urls = ", ".join(peers[0].peer_urls)
         how_to_update = Advice(
             "etcd_member with state: present",
-            terms.managed(
+            terms.unless_managed_elsewhere(
                 "etcd_cluster_address, or etcd_cluster_peer_urls and etcd_cluster_listen_peer_urls if they are "
                 "set, and quorum.etcd.deploy without the new host"
             ),

@@ -11,10 +11,10 @@ import typing as t
 
 from ..archive.limits import MAX_INTERVAL_SECONDS, MIN_INTERVAL_SECONDS
 from ..config.environment import is_one_line
-from ..config.spelling import nearest
+from ..config.spelling import closest_match
 from ..refusals.refusal import ACCEPTABLE, CODES
 from ..state import peer_urls
-from ..state.cluster_name import composed
+from ..state.cluster_name import composed_name
 from ..state.versions import EXAMPLE_VERSION
 from . import cron
 
@@ -188,7 +188,7 @@ def refusal_code(value: t.Any) -> str:
         return ""
     if code in CODES:
         return "This refusal cannot be overridden, see docs/reference/refusals.md."
-    suggestion = nearest(code, ACCEPTABLE)
+    suggestion = closest_match(code, ACCEPTABLE)
     if suggestion:
         return f"Did you mean {suggestion}?"
     return f"It must be one of {', '.join(ACCEPTABLE)}."
@@ -227,7 +227,7 @@ def calendar(value: str) -> str:
 
 def cluster_name(value: str) -> str:
     """Returns an error message unless the value, in composed Unicode form, is a valid cluster name."""
-    return _composed_name(composed(value))
+    return _composed_name(composed_name(value))
 
 
 def reboot_options(value: t.Mapping[t.Any, t.Any]) -> str:

@@ -11,7 +11,7 @@ import typing as t
 
 from ..config.client_config import GENERIC, KUBE_APISERVER, PATRONI
 from ..config.environment import is_one_line
-from ..config.spelling import nearest
+from ..config.spelling import closest_match
 from . import converters as types
 from .checks import dedicated_directory, is_below
 from .converters import ConversionError
@@ -103,7 +103,7 @@ def _parse_client(position: int, entry: t.Any) -> Client:
         raise ConversionError(f"Client {position} must be a dictionary with name, hosts and dest.")
     unknown_keys = sorted(set(map(str, entry)) - set(_FIELDS))
     if unknown_keys:
-        suggestion = nearest(unknown_keys[0], _FIELDS)
+        suggestion = closest_match(unknown_keys[0], _FIELDS)
         advice = f"Did you mean {suggestion}?" if suggestion else f"The keys are {', '.join(_FIELDS)}."
         raise ConversionError(f"Client {position} has an unknown key. {advice}")
     client: Client = {}

@@ -50,7 +50,7 @@ def extra_variable(name: str, value: object) -> list[str]:
     return ["-e", json.dumps({PREFIX + name: value})]
 
 
-def repeated(
+def repeat_for_key_restore(
     cli_options: t.Mapping[str, t.Any], inline_names: t.Iterable[str], values: t.Mapping[str, t.Any]
 ) -> CommandLine:
     """Returns the ansible-playbook arguments that repeat this run to restore keys, and names what may be secret.

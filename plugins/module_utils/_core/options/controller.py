@@ -11,11 +11,11 @@ from dataclasses import dataclass
 
 from ..refusals.refusal import INVALID_VARIABLE, NEEDS_ALL_HOSTS, Refusal
 from .play_hosts import PlayHosts
-from .variables import Kind, of_kind
+from .variables import Kind, variables_of_kind
 
-_PATHS = of_kind(Kind.PATH)
-_CERTIFICATES = of_kind(Kind.CERTIFICATE)
-_TASK_FILES = of_kind(Kind.TASKS)
+_PATHS = variables_of_kind(Kind.PATH)
+_CERTIFICATES = variables_of_kind(Kind.CERTIFICATE)
+_TASK_FILES = variables_of_kind(Kind.TASKS)
 _ARCHIVE = "etcd_cluster_archive"
 
 
@@ -72,7 +72,7 @@ def problems(values: t.Mapping[str, t.Any], controller: Controller) -> list[str]
     return messages
 
 
-def missing_group(group: str, groups: t.Mapping[str, t.Sequence[str]], named: t.Iterable[str]) -> Refusal:
+def missing_group_refusal(group: str, groups: t.Mapping[str, t.Sequence[str]], named: t.Iterable[str]) -> Refusal:
     """Returns the refusal for a playbook that found no hosts. `named` has the inventory's etcd_cluster_group values."""
     named_group = next((name for name in named if name), "")
     # If the group exists, an inventory variable has named it, which the playbook did not see.
@@ -93,7 +93,7 @@ def _group_problems(group: str, controller: Controller) -> t.Iterator[str]:
         )
 
 
-def absent_hosts(group: str, controller: Controller) -> t.Iterator[Refusal]:
+def absent_host_refusals(group: str, controller: Controller) -> t.Iterator[Refusal]:
     """Yields a refusal if any host of the inventory group is excluded from this run."""
     absent = [host for host in controller.groups.get(group, ()) if host not in controller.hosts_in_run]
     if absent:

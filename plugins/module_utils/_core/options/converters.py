@@ -13,7 +13,7 @@ import json
 import re
 import typing as t
 
-from ..config.spelling import nearest
+from ..config.spelling import closest_match
 from ..state.sizes import parse_size
 
 Converter = t.Callable[[t.Any], t.Any]
@@ -99,7 +99,7 @@ def choice(*choices: str) -> Converter:
         word = lower_case(value).replace("-", "_")
         if word in choices:
             return word
-        suggestion = nearest(word, choices)
+        suggestion = closest_match(word, choices)
         message = f"It must be one of {', '.join(choices)}."
         if suggestion:
             message += f" Did you mean {suggestion}?"

@@ -74,7 +74,7 @@ _FOREIGN_SCOPES = {
 }
 
 
-def selected(entry_point: str, defined: t.Container[str]) -> str:
+def selected_operation(entry_point: str, defined: t.Container[str]) -> str:
     """Returns the operation that an entry point of the role runs, given the names of the defined variables."""
     if entry_point == "restore" and "etcd_cluster_restore_keys" in defined:
         # A selection of keys never means a whole restore, whatever its value.
@@ -103,7 +103,7 @@ def scope_of(entry_point: str, values: t.Mapping[str, t.Any]) -> Scope:
     return Scope((), checked, needs_all_hosts=True, release=values.get(target_variable, ""))
 
 
-def missing_variable(entry_point: str, parsed: Parsed) -> Refusal | None:
+def check_required_variable(entry_point: str, parsed: Parsed) -> Refusal | None:
     """Refuses an entry point whose required variable is not set. An invalid value counts as set."""
     name, placeholder = _REQUIRED.get(entry_point, ("", ""))
     if not name or name in parsed.values or name in parsed.errors:

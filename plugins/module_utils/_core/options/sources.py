@@ -49,7 +49,7 @@ class Sources(t.NamedTuple):
     # The variables that `adopt` may save with another value than the default.
     adoptable: t.Sequence[str] = ()
 
-    def saving(self, saved: t.Container[str]) -> Sources:
+    def after_saving(self, saved: t.Container[str]) -> Sources:
         """Returns the sources as they will be once `adopt` has saved these variables in the inventory."""
         saved_origins = {name: INVENTORY for name in self.adoptable if name in saved}
         return self._replace(origins={**self.origins, **saved_origins})
@@ -73,7 +73,7 @@ def origins_of(definitions: Definitions, is_same: t.Callable[[t.Any, t.Any], boo
     return origins
 
 
-def unloaded(recorded: Inputs, sources: Sources) -> list[str]:
+def names_not_loaded(recorded: Inputs, sources: Sources) -> list[str]:
     """Returns the variables that an earlier deployment has recorded, and that this run seems not to have loaded.
 
     The result is empty if the run has every source that has provided them: the user has then deleted the missing ones.
@@ -114,7 +114,7 @@ def _extra_files_defining(sources: Sources, names: t.Container[str]) -> list[str
     return [file for file, variables in sources.extra_files if any(name in names for name in variables)]
 
 
-def next_inputs(recorded: Inputs | None, sources: Sources) -> Inputs | None:
+def inputs_to_record(recorded: Inputs | None, sources: Sources) -> Inputs | None:
     """Returns what to record after a deployment: the role variables that are set, and the invocations that load them.
 
     `recorded` is the previous record, if any. The result is None if there is nothing to record.

@@ -221,7 +221,7 @@ _DECLARED = (
 VARIABLES: t.Mapping[str, Variable] = {PREFIX + variable.name: variable for variable in _DECLARED}
 
 
-def of_kind(kind: Kind) -> tuple[str, ...]:
+def variables_of_kind(kind: Kind) -> tuple[str, ...]:
     """Returns the full names of the role variables of this kind."""
     return tuple(name for name, variable in VARIABLES.items() if variable.kind is kind)
 

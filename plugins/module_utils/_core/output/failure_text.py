@@ -9,7 +9,7 @@ import typing as t
 
 from ..refusals.advice import PLAYBOOK, wording
 from .failed_result import cause_in, kind_of, standard_message
-from .lines import labeled, wrap
+from .lines import labeled_lines, wrap
 
 Result = t.Mapping[str, t.Any]
 
@@ -28,7 +28,7 @@ def failure_text(result: Result) -> str:
         "After": _quorum_lines(arithmetic.get("after")),
         "Next": [wording(reason["next_step"], PLAYBOOK)],
     }
-    return "\n".join([_wrap_message(cause_in(result)), *labeled(sections)])
+    return "\n".join([_wrap_message(cause_in(result)), *labeled_lines(sections)])
 
 
 def _has_own_message(result: Result) -> bool:

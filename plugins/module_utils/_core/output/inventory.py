@@ -12,7 +12,7 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from ..state.peer_urls import InvalidPeerURLError, normalise_one
+from ..state.peer_urls import InvalidPeerURLError, normalise_url
 
 Data = t.Dict[str, t.Any]
 
@@ -144,7 +144,7 @@ def _member_address(member: Data, source: str) -> str:
 def _host_in(url: str) -> str:
     """Returns the host part of a URL; empty for an invalid URL or a wildcard address."""
     try:
-        address = normalise_one(url)
+        address = normalise_url(url)
     except InvalidPeerURLError:
         return ""
     host_and_port = address.split("://", 1)[1]

@@ -29,7 +29,7 @@ def wrap(text: str, first: str = "", rest: str = "") -> list[str]:
     return [line.replace(_UNBREAKABLE_SPACE, " ") for line in lines]
 
 
-def labeled(sections: t.Mapping[str, t.Sequence[str]]) -> list[str]:
+def labeled_lines(sections: t.Mapping[str, t.Sequence[str]]) -> list[str]:
     """Returns lines with each label to the left of its wrapped paragraphs. A label without paragraphs is omitted."""
     labels = [label for label, paragraphs in sections.items() if paragraphs]
     width = max(map(len, labels), default=0) + len(": ")

@@ -45,7 +45,7 @@ def join_settings_check(identity: Identity, secrets: t.Sequence[str]) -> MemberC
         if not any(_masks_join_settings(cluster, joiner, identity, secret) for secret in secrets):
             return None
         attempt = f"cannot return the initial settings for {identity.name or 'a new member'}"
-        return masked_result(attempt, "initial_cluster and environment")
+        return masked_result_refusal(attempt, "initial_cluster and environment")
 
     return check
 
@@ -61,7 +61,7 @@ def _masks_join_settings(cluster: Cluster, joiner: Member | None, identity: Iden
     return is_masked(environment(registered, joiner, identity.name), secret)
 
 
-def masked_result(attempt: str, results: str) -> Refusal:
+def masked_result_refusal(attempt: str, results: str) -> Refusal:
     """Returns the refusal for a password that occurs in the return values that `results` names."""
     return Refusal(
         codes.MASKED_RESULT,

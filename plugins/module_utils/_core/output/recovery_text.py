@@ -8,7 +8,7 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
-from ..backup.recovery import Assessment, Loss, SurvivingData, assess, database_loss
+from ..backup.recovery import Assessment, Loss, SurvivingData, assess_survivors, describe_database_loss
 from ..refusals.refusal import Refusal
 from ..state.data_directory import Replay
 
@@ -25,7 +25,7 @@ def recovery_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str]
     """
     lines = _host_table(hosts, unreachable)
     paragraphs = list(_describe_damage(hosts))
-    assessment = assess(hosts, survivor)
+    assessment = assess_survivors(hosts, survivor)
     if not isinstance(assessment, Refusal):
         paragraphs += _describe_outcome(assessment, hosts, survivor)
         paragraphs += _describe_known_losses(assessment.best, hosts)
@@ -104,7 +104,10 @@ def _describe_outcome(assessment: Assessment, hosts: t.Sequence[SurvivingData], 
     for candidate in (chosen, best):
         if candidate.has_database_only:
             directory = next(host.directory for host in hosts if host.name == candidate.name)
-            return [f"The WAL of {candidate.name} cannot be replayed to its end. {database_loss(directory)}", *v2_notes]
+            return [
+                f"The WAL of {candidate.name} cannot be replayed to its end. {describe_database_loss(directory)}",
+                *v2_notes,
+            ]
     if chosen.position < best.position:
         loss = f"The writes that are not in the log of {chosen.name} are lost."
     else:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ..member.join import EXISTING, environment, initial_cluster, initial_cluster_names
-from ..refusals.refusal import Refusal, sentence
+from ..refusals.refusal import Refusal, as_sentence
 from ..state.model import Cluster, EndpointHealth, Member, Status, hex_id
 from ..state.quorum import Progress, Quorum, alarms_of, lag_of, progress_of, quorum_of, unhealthy_reason
 from ..state.steps import Step
@@ -153,7 +153,7 @@ def finding_data(finding: CheckResult) -> Data:
 def cause_text(kind: str, code: str, message: str) -> str:
     """Returns the part of a failed task's `msg` that states the cause. `kind` is `refusal` or `error`."""
     if kind == "refusal":
-        return f"Refused ({code}): {sentence(message)}"
+        return f"Refused ({code}): {as_sentence(message)}"
     return f"{message}."
 
 

@@ -15,7 +15,7 @@ from ..refusals import refusal as codes
 from ..refusals.advice import wording
 from ..state.finding import FAILURE, Finding
 from ..state.sizes import size_text
-from .lines import labeled, wrap
+from .lines import labeled_lines, wrap
 
 COLUMNS = 80
 HEAD = ("MEMBER", "ROLE", "VERSION", "STORAGE", "DB SIZE", "IN USE", "QUOTA", "LAG", "STATE")
@@ -81,7 +81,7 @@ def _finding_lines(finding: Finding, context: str) -> list[str]:
     next_step = wording(finding.next_step, context)
     if next_step:
         sections["  Next"] = [next_step]
-    details = labeled(sections)
+    details = labeled_lines(sections)
     headline = finding.message
     if details:
         headline = f"{finding.message} [{finding.code}]"

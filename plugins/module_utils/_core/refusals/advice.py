@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .remedy import Command, Remedies, Remedy, concatenated, printed, remedy_data, remedy_of
+from .remedy import Command, Remedies, Remedy, concatenate_remedies, format_remedies, remedy_data, remedy_of
 
 MODULE = "module"
 PLAYBOOK = "playbook"
@@ -32,7 +32,7 @@ class Advice:
     """Text for the operator in three wordings: for a module, a playbook, and a playbook on another tool's cluster.
 
     An omitted wording defaults to the previous argument. Each is stored as a list of remedies. `+`, `advise` and
-    `joined` combine text within a remedy, and `in_order` and `either` list several remedies. Formatting an Advice as a
+    `join_advice` combine text within a remedy, and `in_order` and `either` list several remedies. Formatting an Advice as a
     string is an error: use `wording` to select a context.
     """
 
@@ -47,13 +47,13 @@ class Advice:
     @property
     def wordings(self) -> dict[str, str]:
         """The printed text of the advice, keyed by context."""
-        return {context: printed(remedies) for context, remedies in self.remedies.items()}
+        return {context: format_remedies(remedies) for context, remedies in self.remedies.items()}
 
     def __add__(self, other: Text) -> Advice:
-        return joined("", (self, other))
+        return join_advice("", (self, other))
 
     def __radd__(self, other: str) -> Advice:
-        return joined("", (other, self))
+        return join_advice("", (other, self))
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Advice) and self.remedies == other.remedies
@@ -94,7 +94,7 @@ def commands_of(text: Text, context: str) -> list[Command]:
 def wording(text: Text, context: str) -> str:
     """Returns the text of an Advice for one of CONTEXTS. A plain string is returned unchanged."""
     if isinstance(text, Advice):
-        return printed(text.remedies[context])
+        return format_remedies(text.remedies[context])
     return text
 
 
@@ -104,10 +104,10 @@ def advise(template: str, *values: Content) -> Advice:
     contents: list[Content] = [first]
     for index, literal in enumerate(literals):
         contents += [values[index], literal]
-    return joined("", contents)
+    return join_advice("", contents)
 
 
-def joined(separator: str, contents: t.Iterable[Content]) -> Advice:
+def join_advice(separator: str, contents: t.Iterable[Content]) -> Advice:
     """Joins pieces of advice like `str.join`, separately for each context. Skips a piece wherever it is empty."""
     contents = tuple(contents)
     return Advice(*(_join_for_context(context, separator, contents) for context in CONTEXTS))
@@ -119,8 +119,8 @@ def _join_for_context(context: str, separator: str, contents: t.Iterable[Content
     for content in contents:
         remedies = remedies_of(content, context)
         if result and remedies and separator:
-            result = concatenated(result, remedies_of(separator, context))
-        result = concatenated(result, remedies)
+            result = concatenate_remedies(result, remedies_of(separator, context))
+        result = concatenate_remedies(result, remedies)
     return result
 
 
@@ -148,7 +148,7 @@ def either(*steps: Content) -> Advice:
     return Advice(*remedies_per_context)
 
 
-def worded(data: t.Any, context: str, keeps_remedies: bool = False) -> t.Any:
+def render_advice(data: t.Any, context: str, keeps_remedies: bool = False) -> t.Any:
     """Returns nested result data with each Advice replaced by its text for `context`. Other data is unchanged.
 
     `keeps_remedies` adds the structured form of each `next_step`, which the role reads with `next_step_in`.
@@ -156,10 +156,10 @@ def worded(data: t.Any, context: str, keeps_remedies: bool = False) -> t.Any:
     if not _has_advice(data):
         return data
     if isinstance(data, (list, tuple)):
-        return [worded(element, context, keeps_remedies) for element in data]
+        return [render_advice(element, context, keeps_remedies) for element in data]
     if not isinstance(data, dict):
         return wording(data, context)
-    result = {key: worded(value, context, keeps_remedies) for key, value in data.items()}
+    result = {key: render_advice(value, context, keeps_remedies) for key, value in data.items()}
     if keeps_remedies and isinstance(data.get("next_step"), Advice):
         result[REMEDIES] = [remedy_data(remedy) for remedy in remedies_of(data["next_step"], context)]
     return result

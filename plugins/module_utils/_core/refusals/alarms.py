@@ -26,7 +26,7 @@ def disarm_step(kind: str) -> Advice:
     return advise("Compare the remaining members, and disarm it if their data is equal ({}).", _DISARM_CORRUPT)
 
 
-def has_outlived_members(cluster: Cluster) -> bool:
+def are_corrupt_members_removed(cluster: Cluster) -> bool:
     """Returns whether all CORRUPT alarms belong to members that have been removed."""
     member_ids = [alarm.member_id for alarm in alarms_of(cluster) if alarm.kind == CORRUPT]
     # The ID 0 stands for any member.

@@ -71,7 +71,7 @@ def _unhealthy_voters_remedy(cluster: Cluster, unhealthy: t.Sequence[tuple[Membe
 
 def _fault_remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
     """Returns the next step for voting members that all have the same kind of fault."""
-    names = labels(voters)
+    names = join_labels(voters)
     removal = terms.removal(voters[0])
     endpoints_step = endpoints_remedy(cluster, voters)
     if endpoints_step:
@@ -105,7 +105,7 @@ def snapshot_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:
     return advise(
         "The transfer continues. Run this again, or raise {}. Do not restart {}, or the transfer starts over.",
         terms.option("wait_timeout"),
-        labels(receiving),
+        join_labels(receiving),
     )
 
 
@@ -114,7 +114,7 @@ def vote_remedy(member: Member) -> Text:
     return advise("Rebuild {} from the other members ({}).", member.label, terms.rebuild(member.name))
 
 
-def vote_lost(cluster: Cluster, member: Member, attempt: str = "") -> Refusal | None:
+def check_vote_not_lost(cluster: Cluster, member: Member, attempt: str = "") -> Refusal | None:
     """Refuses if Raft treats this listed voting member as a learner. `attempt` is a prefix for the message."""
     if not has_lost_vote(cluster, member):
         return None
@@ -171,7 +171,7 @@ def endpoints_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:
     return advise(
         "{} may be running, but other hosts cannot use the advertised client URL {}. List all members in {}, or "
         "correct advertise-client-urls.",
-        labels(unaddressable),
+        join_labels(unaddressable),
         unaddressable[0].client_urls[0],
         terms.option("endpoints"),
     )
@@ -222,9 +222,9 @@ def describe_disconnected(cluster: Cluster) -> list[str]:
     for pair in cluster.disconnected_pairs:
         voters = [voter for voter in cluster.voters if voter.member_id in pair]
         if len(voters) == 2:
-            phrases.append(f"{labels(voters)} cannot reach each other")
+            phrases.append(f"{join_labels(voters)} cannot reach each other")
     return sorted(phrases)
 
 
-def labels(members: t.Sequence[Member]) -> str:
+def join_labels(members: t.Sequence[Member]) -> str:
     return " and ".join(sorted(member.label for member in members))

@@ -302,22 +302,22 @@ class Refusal(t.NamedTuple):
         return CODES[self.code].retry_policy
 
 
-def combined(refusals: t.Sequence[Refusal]) -> Refusal:
+def combine_refusals(refusals: t.Sequence[Refusal]) -> Refusal:
     """Merges refusals into one, which has the code of the first, and the messages and next steps of all."""
     first, *others = refusals
     if not others:
         return first
     lines = [first.message, *(f"Also ({refusal.code}): {refusal.message}" for refusal in others)]
-    message = "\n".join([*map(sentence, lines[:-1]), lines[-1]])
+    message = "\n".join([*map(as_sentence, lines[:-1]), lines[-1]])
     return first._replace(message=message, next_step=in_order(*(refusal.next_step for refusal in refusals)))
 
 
-def sentence(message: str) -> str:
+def as_sentence(message: str) -> str:
     """Appends a period to the message, unless it is a question."""
     return message if message.endswith("?") else f"{message}."
 
 
-def from_problems(code: str, problems: t.Sequence[str], next_step: Text) -> list[Refusal]:
+def refusals_from_problems(code: str, problems: t.Sequence[str], next_step: Text) -> list[Refusal]:
     """Returns a list with one refusal that states all problems, which are whole sentences; empty without problems."""
     if not problems:
         return []
@@ -329,7 +329,7 @@ def invalid_variables(problems: t.Sequence[str]) -> list[Refusal]:
 
     Each problem must name its variable and the remedy.
     """
-    return from_problems(INVALID_VARIABLE, problems, "Correct the variables, and run this again.")
+    return refusals_from_problems(INVALID_VARIABLE, problems, "Correct the variables, and run this again.")
 
 
 Check = t.Callable[[], t.Optional[Refusal]]

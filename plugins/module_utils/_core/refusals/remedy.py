@@ -67,7 +67,7 @@ class Remedy(t.NamedTuple):
 Remedies = t.Tuple[Remedy, ...]
 
 
-def printed(remedies: t.Sequence[Remedy]) -> str:
+def format_remedies(remedies: t.Sequence[Remedy]) -> str:
     """Returns the remedies as one paragraph, in which alternatives are joined with `or`."""
     text = ""
     for remedy in remedies:
@@ -80,7 +80,7 @@ def printed(remedies: t.Sequence[Remedy]) -> str:
     return text
 
 
-def concatenated(first: Remedies, second: Remedies) -> Remedies:
+def concatenate_remedies(first: Remedies, second: Remedies) -> Remedies:
     """Concatenates two pieces of advice, merging the last remedy of `first` with the first remedy of `second`."""
     if not (first and second):
         return first or second
@@ -94,7 +94,7 @@ def concatenated(first: Remedies, second: Remedies) -> Remedies:
     return (*first[:-1], merged, *second[1:])
 
 
-def without(remedies: t.Sequence[Remedy], is_dropped: t.Callable[[Remedy], bool]) -> Remedies:
+def drop_remedies(remedies: t.Sequence[Remedy], is_dropped: t.Callable[[Remedy], bool]) -> Remedies:
     """Returns the remedies for which `is_dropped` is false.
 
     If the start of an "A, or B" sentence is dropped, the first remaining alternative begins the sentence.

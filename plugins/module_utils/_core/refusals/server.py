@@ -17,7 +17,7 @@ from .advice import Advice, Text, advise
 from .refusal import Refusal
 
 
-def unsettled(step: Step, cluster: Cluster, server_error: str) -> Refusal:
+def unsettled_refusal(step: Step, cluster: Cluster, server_error: str) -> Refusal:
     """Returns the refusal for a membership change that etcd has rejected with "unhealthy cluster".
 
     See ErrUnhealthy in etcd's server/etcdserver/server.go, mayAddMember and mayRemoveMember.
@@ -59,7 +59,7 @@ def not_a_learner(step: Step, cluster: Cluster, server_error: str) -> Refusal:
     )
 
 
-def locked(cluster: Cluster, may_be_our_own: bool) -> Refusal:
+def lock_taken_refusal(cluster: Cluster, may_be_our_own: bool) -> Refusal:
     """Returns the refusal for a membership change while the lock that serializes such changes is taken."""
     holder = "a request from this run whose response was lost, or another run," if may_be_our_own else "another run"
     return Refusal(

@@ -78,7 +78,7 @@ def _command(text: str, action: str, variables: t.Mapping[str, str]) -> Command:
     return Command(text, action, targets, tuple(variables.items()), discards)
 
 
-def managed(command: Text) -> Advice:
+def unless_managed_elsewhere(command: Text) -> Advice:
     """Returns the command as advice, except on a cluster that another tool manages, where it refers to that tool."""
     return Advice(command, foreign="with the tool that manages the cluster")
 
@@ -120,7 +120,7 @@ def _version_change(name: str, version: str) -> Advice:
     """Returns the command that runs the playbook `name`, which is upgrade or downgrade, for a target version."""
     # Unlike the playbook's own target variable, etcd_cluster_version also selects the release to download.
     source = Advice("", ", with etcd_cluster_packages or etcd_cluster_archive for that version if you set one")
-    return managed(playbook(name, version=version) + source)
+    return unless_managed_elsewhere(playbook(name, version=version) + source)
 
 
 def upgrade(version: str = "VERSION") -> Advice:
@@ -146,10 +146,10 @@ CHECK_FIRST_START = Advice(
     "that state: present returns.",
     FIRST_START + ".",
 )
-ADD_MEMBER = managed(
+ADD_MEMBER = unless_managed_elsewhere(
     Advice("etcd_member with state: present, then state: promoted", "quorum.etcd.deploy, with a new host in the group")
 )
-REPLACE_CAS = managed(playbook("rotate_certificates", rotate_ca="true", accept="ca_lost"))
+REPLACE_CAS = unless_managed_elsewhere(playbook("rotate_certificates", rotate_ca="true", accept="ca_lost"))
 IF_CAS_ARE_LOST = advise("If the CA keys are lost, replace the CAs with {}.", REPLACE_CAS)
 DISARM = Advice("etcd_alarm with state: absent", playbook("maintain"))
 CANCEL_DOWNGRADE = Advice(

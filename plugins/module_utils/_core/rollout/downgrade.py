@@ -18,7 +18,7 @@ import re
 import typing as t
 from dataclasses import replace
 
-from ..deploy.storage_version import is_storage_downgraded, minor_of, newer_than
+from ..deploy.storage_version import is_storage_downgraded, minor_of, statuses_newer_than
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
@@ -67,7 +67,7 @@ def check_storage_upgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
 
     After an upgrade or a cancellation, etcd rejects every target for the seconds it takes to raise its versions.
     """
-    newer = newer_than(cluster, minor)
+    newer = statuses_newer_than(cluster, minor)
     behind = [status for status in newer if minor_of(status.storage_version) != minor_of(status.version)]
     if not behind:
         return None
@@ -87,7 +87,7 @@ def check_storage_downgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
     return Refusal(
         codes.CLUSTER_UNSETTLED,
         f"the downgrade to {format_minor(minor)} is enabled, but not every member is ready for it: "
-        f"{_describe_storage(cluster, newer_than(cluster, minor))}",
+        f"{_describe_storage(cluster, statuses_newer_than(cluster, minor))}",
         "Check the logs of the leader and these members. Then run this again to keep waiting, or "
         + CANCEL_ADVICE
         + ".",
@@ -190,10 +190,10 @@ def _label(cluster: Cluster, status: Status) -> str:
 # Projections for check mode
 
 
-def enabled(cluster: Cluster, minor: Minor) -> Cluster:
+def predict_enabled(cluster: Cluster, minor: Minor) -> Cluster:
     """Returns the predicted cluster state once a downgrade to `minor` is enabled and the storage is lowered."""
     version = f"{format_minor(minor)}.0"
-    newer = newer_than(cluster, minor)
+    newer = statuses_newer_than(cluster, minor)
     statuses = []
     for status in cluster.statuses:
         if status in newer:
@@ -203,7 +203,7 @@ def enabled(cluster: Cluster, minor: Minor) -> Cluster:
     return replace(cluster, statuses=tuple(statuses))
 
 
-def cancelled(cluster: Cluster) -> Cluster:
+def predict_cancelled(cluster: Cluster) -> Cluster:
     """Returns the predicted cluster state once its downgrade is canceled."""
     return replace(cluster, statuses=tuple(replace(status, downgrade_target="") for status in cluster.statuses))
 

@@ -195,7 +195,7 @@ def version_of(cluster: Cluster, member: Member) -> Version | None:
 
 def runs_version(cluster: Cluster, member: Member, release: str) -> bool:
     status = cluster.status_of(member.member_id)
-    return status is not None and versions.same_release(status.version, release)
+    return status is not None and versions.is_same_release(status.version, release)
 
 
 def minor_of_member(cluster: Cluster, member: Member, unknown: Minor = (0, 0)) -> Minor:

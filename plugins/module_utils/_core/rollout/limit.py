@@ -29,7 +29,7 @@ def needs_all_hosts(reason: str) -> Refusal:
     return Refusal(NEEDS_ALL_HOSTS, f"this change needs hosts outside the limit: {reason}", next_step, final=True)
 
 
-def limited(verdict: Verdict, names: t.Container[str]) -> Verdict:
+def limit_plan(verdict: Verdict, names: t.Container[str]) -> Verdict:
     """Returns a plan with only the named members' actions, or a refusal if it needs the other hosts.
 
     The restarts and upgrades of the other members are deferred. The plan's safety checks have included them.

@@ -9,7 +9,7 @@ import typing as t
 
 from ..deploy.storage_version import UNKNOWN, minor_of
 from ..state.model import Cluster
-from ..state.peer_urls import comparable
+from ..state.peer_urls import comparable_urls
 from ..state.quorum import LAGGING, VOTE_LOST, diagnosis
 from ..state.versions import format_minor
 
@@ -23,7 +23,7 @@ _CANNOT_PUBLISH = ("failed to publish local member", "publish error")
 _IDLE_SECONDS = 5.0
 
 
-def relevant(settings: Settings) -> dict[str, str]:
+def relevant_settings(settings: Settings) -> dict[str, str]:
     """Returns only the URL and directory settings, which decide whether a rollback is safe. None of them is secret."""
     return {name: settings[name] for name in (*_LISTENERS, *_LISTENERS.values(), *_DIRECTORIES) if name in settings}
 
@@ -40,7 +40,7 @@ def _is_publish_failure(log_line: str) -> bool:
     return any(text in log_line for text in _CANNOT_PUBLISH)
 
 
-def works_with_change(cluster: Cluster, member_id: int) -> bool:
+def only_lags_or_lost_vote(cluster: Cluster, member_id: int) -> bool:
     """Returns whether an unhealthy member only lags behind the leader or has lost its vote. No rollback helps then."""
     problems = (diagnosis(cluster, member) for member in cluster.members if member.member_id == member_id)
     return any(problem is not None and problem.kind in (LAGGING, VOTE_LOST) for problem in problems)
@@ -67,8 +67,8 @@ def identity_obstacle(before: Settings, after: Settings, registered: t.Sequence[
         return ""
     if any(before.get(name, "").rstrip("/") != after.get(name, "").rstrip("/") for name in _DIRECTORIES):
         return "the previous settings name another data or WAL directory"
-    old_urls, new_urls = (comparable(settings.get(_PEER_URLS, "").split(",")) for settings in (before, after))
-    if old_urls not in (new_urls, comparable(tuple(registered))):
+    old_urls, new_urls = (comparable_urls(settings.get(_PEER_URLS, "").split(",")) for settings in (before, after))
+    if old_urls not in (new_urls, comparable_urls(tuple(registered))):
         return "the peer URLs have changed, and the cluster may no longer have the previous ones"
     return ""
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 from ..deploy.deployment import deploy
 from ..member.rolling import gate
 from ..refusals import refusal as codes
-from ..refusals.quorum import labels
+from ..refusals.quorum import join_labels
 from ..refusals.refusal import Refusal
 from ..state.hosts import Host, Overrides
 from ..state.model import Cluster, Member
@@ -51,7 +51,7 @@ def check_hosts_match_members(
     first_moves = {move.name: move.action for move in reversed(deployment.moves)}
     mismatches = [_DIFFERENCES.get(action, action + " {}").format(name) for name, action in sorted(first_moves.items())]
     if deployment.unlisted:
-        mismatches.append(f"no host in the group for {labels(deployment.unlisted)}")
+        mismatches.append(f"no host in the group for {join_labels(deployment.unlisted)}")
     mismatches += [
         f"the service on {member.name} does not run the etcd process that responds as {member.name}"
         for member in pending

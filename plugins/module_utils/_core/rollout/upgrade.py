@@ -145,8 +145,8 @@ class _Upgrade:
             ("its members are those of the group", lambda: self._check_hosts(pending, accept)),
         )
         return (
-            *(upgrade_checks.finding_of("", title, check(), accept) for title, check in cluster_checks),
-            *upgrade_checks.findings(request, pending, accept),
+            *(upgrade_checks.check_result_of("", title, check(), accept) for title, check in cluster_checks),
+            *upgrade_checks.member_check_results(request, pending, accept),
         )
 
     def _check_joins(self, step: Step, accept: t.Container[str]) -> Refusal | None:
@@ -171,9 +171,9 @@ class _Upgrade:
         ]
         if not newer:
             return None
-        return request.refused(
+        return request.refuse(
             codes.VERSION_UNSUPPORTED,
-            f"{request.listed(newer)} would be downgraded",
+            f"{request.describe_members(newer)} would be downgraded",
             advise(
                 "Set {} to a version at least as new as every member's, or downgrade ({}). See "
                 "docs/guides/downgrade.md.",
@@ -189,7 +189,7 @@ class _Upgrade:
         if not bugs:
             return None
         fixed_patch = max(bug.fixed[request.minor] or 0 for bug in bugs)
-        return request.refused(
+        return request.refuse(
             codes.VERSION_BUG,
             f"on this version {'; '.join(bug.summary for bug in bugs)}",
             f"Upgrade to {versions.format_minor(request.minor)}.{fixed_patch} or newer.",
@@ -201,16 +201,16 @@ class _Upgrade:
     def _current_version_advice(self, pending: tuple[Member, ...]) -> tuple[str, ...]:
         """Returns a warning if members run an older patch release than etcd advises before this minor upgrade."""
         request = self.request
-        advised_version = versions.parse(request.crossing.first)
+        advised_version = versions.parse(request.requirements.first)
         too_old = [
             member
-            for member in request.changing_minor(pending)
+            for member in request.members_changing_minor(pending)
             if advised_version and (request.version_of(member) or advised_version) < advised_version
         ]
         if not too_old:
             return ()
         return (
-            f"etcd advises upgrading to {request.crossing.first} before {request.release}: {request.listed(too_old)}.",
+            f"etcd advises upgrading to {request.requirements.first} before {request.release}: {request.describe_members(too_old)}.",
         )
 
     def _target_version_advice(self) -> tuple[str, ...]:

@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from ..config.environment import is_on
-from .preflight import PreflightFailed, correction
+from .preflight import PreflightFailed, correction_step
 
 LOOPBACK = "127.0.0.1"
 # Matches malformed URLs too, so that they can be rewritten and left for etcd to reject.
@@ -68,6 +68,6 @@ def listen_addresses(settings: t.Mapping[str, str]) -> list[ListenAddress]:
         if first.overlaps(second) and not (reuses_ports and first.setting == second.setting):
             raise PreflightFailed(
                 f"cannot listen on both {first.url} and {second.url}: address already in use",
-                correction((first.setting, second.setting)),
+                correction_step((first.setting, second.setting)),
             )
     return list(sockets.values())

@@ -45,7 +45,7 @@ class PreflightFailed(Exception):
         self.next_step = next_step
 
 
-def correction(names: t.Iterable[str]) -> str:
+def correction_step(names: t.Iterable[str]) -> str:
     """Returns the next step if one of these ETCD_* variables is wrong: the role variables to correct."""
     variables = dict.fromkeys(_VARIABLES.get(name, f"{_flag(name)} in etcd_cluster_settings") for name in names)
     return f"Correct {' or '.join(variables) or 'etcd_cluster_settings'}."
@@ -56,7 +56,7 @@ def optional_settings(settings: t.Mapping[str, str]) -> list[str]:
     return [name for name in settings if re.match("ETCD_(?!INITIAL_CLUSTER)", name) and name not in _VARIABLES]
 
 
-def named_in(error: str, settings: t.Mapping[str, str]) -> list[str]:
+def settings_named_in(error: str, settings: t.Mapping[str, str]) -> list[str]:
     """Returns the ETCD_* variables that an error mentions by name or flag, or else by a URL or path in their value."""
     identifiers = {word.lstrip("-") for word in re.findall(r"[\w-]+", error) if re.search("[-_]", word)}
     named = [name for name in settings if identifiers & {name, _flag(name)}]

@@ -137,7 +137,7 @@ def _fast_election(settings: t.Mapping[str, str]) -> dict[str, str]:
     return {}
 
 
-def outside_unit(settings: t.Mapping[str, str], unit: str, staged: t.Mapping[str, str]) -> dict[str, str]:
+def settings_outside_unit(settings: t.Mapping[str, str], unit: str, staged: t.Mapping[str, str]) -> dict[str, str]:
     """Returns the settings with the paths of CRLs and JWT keys resolved for a process outside the systemd unit.
 
     Omits a setting whose file exists only inside the running unit. `staged` maps a path to the file to use instead.

@@ -11,15 +11,15 @@ from __future__ import annotations
 import unicodedata
 
 
-def composed(name: str) -> str:
+def composed_name(name: str) -> str:
     """Returns the name with its accents composed (Unicode form NFC)."""
     return unicodedata.normalize("NFC", name)
 
 
 def is_same_name(name: str, other_name: str) -> bool:
-    return composed(name) == composed(other_name)
+    return composed_name(name) == composed_name(other_name)
 
 
-def spellings(name: str) -> list[str]:
+def unicode_spellings(name: str) -> list[str]:
     """Returns the name as given, followed by its composed and decomposed Unicode forms if they differ."""
-    return list(dict.fromkeys((name, composed(name), unicodedata.normalize("NFD", name))))
+    return list(dict.fromkeys((name, composed_name(name), unicodedata.normalize("NFD", name))))

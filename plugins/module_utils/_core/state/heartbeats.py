@@ -31,11 +31,11 @@ def size_for(versions: t.Iterable[str]) -> int:
     return max(sizes) if sizes and all(sizes) else 0
 
 
-def fewest(peers: int, seconds: float) -> int:
+def min_count(peers: int, seconds: float) -> int:
     """Returns the minimum number of heartbeats that a member receives from `peers` peers within `seconds`."""
     return peers * _STREAMS_PER_PEER * int((seconds - _JITTER_SECONDS) / _INTERVAL_SECONDS)
 
 
-def most(peers: int, seconds: float) -> int:
+def max_count(peers: int, seconds: float) -> int:
     """Returns the maximum number of heartbeats that a member receives from `peers` peers within `seconds`."""
     return peers * _STREAMS_PER_PEER * (int((seconds + _JITTER_SECONDS) / _INTERVAL_SECONDS) + 1)

@@ -48,7 +48,7 @@ class Reading(t.NamedTuple):
     peer_urls: frozenset[str]
     late: frozenset[int] = frozenset()
 
-    def of(self, member_id: int, peer_id: int) -> PeerCounters:
+    def peer_counters(self, member_id: int, peer_id: int) -> PeerCounters:
         """Returns a member's counters for one of its peers; all zero if it has reported none."""
         return self.counters.get(member_id, {}).get(peer_id, _NO_TRAFFIC)
 
@@ -56,7 +56,7 @@ class Reading(t.NamedTuple):
 History = t.Tuple[Reading, ...]
 
 
-def extended(history: History, reading: Reading) -> History:
+def with_reading(history: History, reading: Reading) -> History:
     """Returns the history with a new reading of the peer metrics, and without the readings that are outdated."""
     if history and (history[-1].peer_urls != reading.peer_urls or reading.began - history[-1].ended > PROBE_SECONDS):
         history = ()
@@ -64,11 +64,11 @@ def extended(history: History, reading: Reading) -> History:
     running_ids = reading.running
     for member_id in reading.counters:
         # A member that serves no clients, such as a learner that waits for its snapshot, runs if its messages arrive.
-        running_ids = running_ids | heard_from(history, member_id)
+        running_ids = running_ids | recent_sender_ids(history, member_id)
     return (*history[:-1], reading._replace(running=running_ids))
 
 
-def heard_from(history: History, member_id: int) -> set[int]:
+def recent_sender_ids(history: History, member_id: int) -> set[int]:
     """Returns the IDs of the peers whose messages have recently reached a member.
 
     The latest reading must include the member's counters.
@@ -78,7 +78,7 @@ def heard_from(history: History, member_id: int) -> set[int]:
         if member_id not in earlier.counters:
             continue
         for peer_id, counters in history[-1].counters[member_id].items():
-            if counters.received_bytes > earlier.of(member_id, peer_id).received_bytes:
+            if counters.received_bytes > earlier.peer_counters(member_id, peer_id).received_bytes:
                 peer_ids.add(peer_id)
     return peer_ids
 
@@ -128,9 +128,9 @@ def _assess_link(cluster: Cluster, history: History, source: int, target: int) -
     if cluster.leader_id not in (source, target):
         target_readings = tuple(reading for reading in series if target in reading.counters)
         stream_readings = _latest_readings(target_readings, STREAM_SECONDS)
-    sent_totals = {reading.of(target, source).sent_bytes for reading in stream_readings}
+    sent_totals = {reading.peer_counters(target, source).sent_bytes for reading in stream_readings}
 
-    latest = series[-1].of(source, target)
+    latest = series[-1].peer_counters(source, target)
     if latest.is_active:
         state = _stream_state(latest, sent_totals, _duration(stream_readings)) or _probe_state(series, source, target)
     else:
@@ -159,7 +159,11 @@ def _current_series(history: History, source: int, target: int) -> History:
         if source not in reading.counters:
             # One failed request for the metrics does not discard the earlier readings.
             continue
-        if newest_first and reading.of(source, target).is_active != newest_first[0].of(source, target).is_active:
+        if (
+            newest_first
+            and reading.peer_counters(source, target).is_active
+            != newest_first[0].peer_counters(source, target).is_active
+        ):
             break
         newest_first.append(reading)
     return tuple(reversed(newest_first))
@@ -177,20 +181,20 @@ def _inactive_state(cluster: Cluster, series: History, source: int) -> str:
         return BROKEN
     latest = series[-1]
     peer_count = sum(
-        member.member_id in latest.running or latest.of(source, member.member_id).is_active
+        member.member_id in latest.running or latest.peer_counters(source, member.member_id).is_active
         for member in cluster.members
         if member.member_id != source
     )
 
     def heartbeats_since(reading: Reading) -> float:
-        earlier_bytes = reading.of(source, heartbeats.SENDER_ID).received_bytes
-        return (latest.of(source, heartbeats.SENDER_ID).received_bytes - earlier_bytes) / heartbeat_bytes
+        earlier_bytes = reading.peer_counters(source, heartbeats.SENDER_ID).received_bytes
+        return (latest.peer_counters(source, heartbeats.SENDER_ID).received_bytes - earlier_bytes) / heartbeat_bytes
 
     recent = _latest_readings(series, STREAM_SECONDS)
-    if heartbeats_since(recent[0]) < heartbeats.fewest(peer_count, _duration(recent)):
+    if heartbeats_since(recent[0]) < heartbeats.min_count(peer_count, _duration(recent)):
         return BROKEN
     for reading in series[: series.index(recent[0]) + 1]:
-        if heartbeats_since(reading) > heartbeats.most(peer_count - 1, latest.ended - reading.began):
+        if heartbeats_since(reading) > heartbeats.max_count(peer_count - 1, latest.ended - reading.began):
             return WORKING
     # The more peers there are, the longer it takes to show that none is missing.
     return SUSPECT
@@ -213,8 +217,8 @@ def _stream_state(latest: PeerCounters, sent_totals: set[float], seconds: float)
 
 def _probe_state(series: History, source: int, target: int) -> str:
     """Returns the state of a peer link according to the round-trip times of etcd's own probes of `target`."""
-    first = series[0].of(source, target)
-    last = series[-1].of(source, target)
+    first = series[0].peer_counters(source, target)
+    last = series[-1].peer_counters(source, target)
     if not last.probe_seconds:
         return SUSPECT if last.samples else UNTESTED
     if not first.probe_seconds:

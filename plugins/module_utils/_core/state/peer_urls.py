@@ -42,14 +42,14 @@ def normalise(peer_urls: list[str] | tuple[str, ...]) -> tuple[str, ...]:
     """
     if not peer_urls:
         raise InvalidPeerURLError(f"the list of peer URLs is empty; {_FORMAT_HINT}")
-    urls = sorted(normalise_one(url) for url in peer_urls)
+    urls = sorted(normalise_url(url) for url in peer_urls)
     for url, next_url in zip(urls, urls[1:]):
         if url == next_url:
             raise InvalidPeerURLError(f"the peer URL {url} is given twice; give each address once")
     return tuple(urls)
 
 
-def normalise_one(url: str) -> str:
+def normalise_url(url: str) -> str:
     """Returns the URL as `scheme://host:port`: in lowercase, with IPv6 compressed, and without a trailing slash.
 
     Raises InvalidPeerURLError.
@@ -90,7 +90,7 @@ def url_error(url: str, to_listen: bool = False) -> str:
     )
 
 
-def comparable(peer_urls: list[str] | tuple[str, ...]) -> frozenset[str]:
+def comparable_urls(peer_urls: list[str] | tuple[str, ...]) -> frozenset[str]:
     """Returns the set of the normalized URLs. An invalid URL, which a cluster may have stored, is only stripped."""
     return frozenset(_comparable_url(url) for url in peer_urls)
 
@@ -101,12 +101,12 @@ def are_loopback(peer_urls: t.Sequence[str]) -> bool:
 
 def addresses(peer_urls: list[str] | tuple[str, ...]) -> frozenset[str]:
     """Returns the `host:port` of each URL. Two members cannot share such an address, whatever the scheme."""
-    return frozenset(url.split("://", 1)[-1] for url in comparable(peer_urls))
+    return frozenset(url.split("://", 1)[-1] for url in comparable_urls(peer_urls))
 
 
 def _comparable_url(url: str) -> str:
     try:
-        return normalise_one(url)
+        return normalise_url(url)
     except InvalidPeerURLError:
         return url.strip()
 

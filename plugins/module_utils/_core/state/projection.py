@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import replace
 
 from .model import NOSPACE, Cluster, Member
-from .peer_urls import comparable
+from .peer_urls import comparable_urls
 from .quorum import alarms_of
 from .steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
 
@@ -17,12 +17,12 @@ from .steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_
 def is_done(cluster: Cluster, step: Step) -> bool:
     """Returns whether the cluster already reflects the step, regardless of which run applied it."""
     target = cluster.member(step.member_id)
-    wanted_urls = comparable(step.peer_urls)
-    is_added = any(comparable(member.peer_urls) == wanted_urls for member in cluster.members)
+    wanted_urls = comparable_urls(step.peer_urls)
+    is_added = any(comparable_urls(member.peer_urls) == wanted_urls for member in cluster.members)
     is_done_by_action = {
         ADD_LEARNER: is_added,
         ADD_VOTER: is_added,
-        UPDATE_PEER_URLS: target is not None and comparable(target.peer_urls) == wanted_urls,
+        UPDATE_PEER_URLS: target is not None and comparable_urls(target.peer_urls) == wanted_urls,
         PROMOTE: target is not None and target.is_voter,
         MOVE_LEADER: cluster.leader_id == step.member_id,
         REMOVE: target is None,

@@ -60,7 +60,7 @@ def quorum_of(cluster: Cluster, stopped_id: int | None = None) -> Quorum:
     ]
     # A member that has lost its vote does not count while it works. Otherwise it counts as a voting member that is
     # down, because the members that have not restarted since may still need its vote.
-    uncounted = [member for member in without_vote(cluster) if member.member_id != stopped_id]
+    uncounted = [member for member in members_without_vote(cluster) if member.member_id != stopped_id]
     voter_count = len(cluster.voters) - len(uncounted)
     if not cluster.disconnected_pairs:
         return Quorum(voter_count, len(healthy_ids))
@@ -95,7 +95,7 @@ def is_healthy(cluster: Cluster, member: Member) -> bool:
     return diagnosis(cluster, member) is None
 
 
-def without_vote(cluster: Cluster) -> list[Member]:
+def members_without_vote(cluster: Cluster) -> list[Member]:
     """Returns the listed voting members whose only fault is that Raft treats them as learners."""
     return [voter for voter in cluster.voters if has_lost_vote(cluster, voter)]
 

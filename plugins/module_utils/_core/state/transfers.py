@@ -14,7 +14,7 @@ not enough (etcd 3.6.14 server/etcdserver/api/rafthttp/snapshot_sender.go):
 
 from __future__ import annotations
 
-from .link_evidence import History, heard_from
+from .link_evidence import History, recent_sender_ids
 from .model import BROKEN, Cluster, Transfer
 
 
@@ -27,15 +27,17 @@ def transfers_of(cluster: Cluster, history: History) -> tuple[Transfer, ...]:
     if leader_id not in history[-1].counters:
         return ()
     first_reading = next(reading for reading in history if leader_id in reading.counters)
-    sender_ids = heard_from(history, leader_id)
+    sender_ids = recent_sender_ids(history, leader_id)
     unreached_ids = {link.target_id for link in cluster.links if link.source_id == leader_id and link.state == BROKEN}
     transfers = []
     for member in cluster.members:
         if member.member_id == leader_id:
             continue
-        counters = history[-1].of(leader_id, member.member_id)
+        counters = history[-1].peer_counters(leader_id, member.member_id)
         is_connected = counters.is_active or member.member_id in sender_ids
-        has_just_failed = counters.failed_snapshots > first_reading.of(leader_id, member.member_id).failed_snapshots
+        has_just_failed = (
+            counters.failed_snapshots > first_reading.peer_counters(leader_id, member.member_id).failed_snapshots
+        )
         is_reached = is_connected and member.member_id not in unreached_ids
         is_in_flight = counters.is_sending_snapshot and is_reached and not has_just_failed
         is_probed = counters.probe_seconds > 0

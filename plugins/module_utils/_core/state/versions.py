@@ -35,7 +35,7 @@ def is_pre_release(text: str) -> bool:
     return _PRE_RELEASE.match(text) is not None
 
 
-def same_release(text: str, release: str) -> bool:
+def is_same_release(text: str, release: str) -> bool:
     """Compares versions, ignoring vendor suffixes as in `3.5.21+vendor`. A pre-release matches only itself."""
     if is_pre_release(text) or is_pre_release(release):
         return text == release

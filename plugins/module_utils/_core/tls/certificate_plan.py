@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from ..state.quorum import Quorum
 from .ca_expiry import CaExpiry
 from .ca_state import CAS, LEAF_FILES
-from .expiry import Expiring
+from .expiry import ExpiringCertificate
 from .trust import TRUST_MARK
 
 # Renewal scopes: the certificates that are due, all certificates, or the CAs as well.
@@ -41,7 +41,7 @@ class HostCertificates:
     due: t.Mapping[str, str] = field(default_factory=dict)
     given: t.Mapping[str, str] = field(default_factory=dict)
     unusable: tuple[str, ...] = ()
-    expiring: tuple[Expiring, ...] = ()
+    expiring: tuple[ExpiringCertificate, ...] = ()
     starts_at_boot: bool = False
     ca_expiry: CaExpiry = field(default_factory=CaExpiry)
 
@@ -63,7 +63,7 @@ class HostCertificates:
         """Whether the host's member runs with certificates that peers or clients reject."""
         return self.is_running and not self.missing and bool(self.unusable or self.ca_expiry.certificates)
 
-    def depends_on_expired(self, expiring: Expiring) -> bool:
+    def depends_on_expired(self, expiring: ExpiringCertificate) -> bool:
         """Returns whether the certificate is an expired CA that makes files of this host unusable."""
         return expiring.is_expired_ca and expiring.file in self.ca_expiry.affected_bundles
 
@@ -78,7 +78,7 @@ class HostCertificates:
 
 
 @dataclass(frozen=True)
-class Intent:
+class RenewalIntent:
     """The certificate renewal that the user asks for. `renew` is DUE, ALL or ROTATE_CA.
 
     `is_private` means that the role's own CAs sign. A CA rotation stops before the old CAs are dropped with
@@ -134,7 +134,7 @@ class CaRecovery:
         return "".join(lines)
 
 
-class Keyless(t.NamedTuple):
+class KeylessState(t.NamedTuple):
     """The state of hosts that trust CAs with which the run cannot sign."""
 
     # By CA name, the certificates that every host trusts.
@@ -168,7 +168,7 @@ class CertificatePlan:
     recovery: CaRecovery = field(default_factory=CaRecovery)
     changes_trust: bool = False
     switches_ca: bool = False
-    keyless: Keyless | None = None
+    keyless: KeylessState | None = None
 
     @property
     def rolling(self) -> tuple[str, ...]:

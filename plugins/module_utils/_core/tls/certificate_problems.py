@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from .renewal import SECONDS_PER_DAY, IssuedCertificate, comparable
+from .renewal import SECONDS_PER_DAY, IssuedCertificate, normalize_name
 from .trust import is_trusted
 
 SERVER_AUTH = "serverAuth"
@@ -49,7 +49,7 @@ def problems_of(
 def _leaf_problems(use: CertificateUse, leaf: IssuedCertificate, now: float) -> t.Iterator[str]:
     """Yields the problems with a certificate's validity, names and usages, as phrases that follow its file name."""
     yield from _validity_problems(leaf, now)
-    missing = sorted({name for name in map(comparable, use.names) if not covers(leaf.names, name)})
+    missing = sorted({name for name in map(normalize_name, use.names) if not covers(leaf.names, name)})
     if missing:
         yield (
             f"is not valid for {', '.join(missing)} (it covers {', '.join(sorted(leaf.names)) or 'nothing'}): it must "

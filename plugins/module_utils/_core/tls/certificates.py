@@ -20,11 +20,11 @@ from .certificate_plan import (
     CertificatePlan,
     HostCertificates,
     HostPlan,
-    Intent,
+    RenewalIntent,
     changes_trust,
 )
-from .expiry import Expiring, expiry_lines
-from .keyless import assess
+from .expiry import ExpiringCertificate, expiry_lines
+from .keyless import assess_without_keys
 from .lost_ca import refuse_lost_ca
 from .renewal import CA_REPLACED, SECONDS_PER_DAY
 from .rotation_text import rotation_text
@@ -39,7 +39,7 @@ _EXPIRY_TOLERANCE_DAYS = 2
 
 
 def plan_certificates(
-    ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader, now: float = 0.0
+    ca: CaState, hosts: t.Sequence[HostCertificates], intent: RenewalIntent, read: Reader, now: float = 0.0
 ) -> CertificatePlan | Refusal:
     """Plans the certificates and CA bundles that each host gets, and the restarts that they require.
 
@@ -56,7 +56,7 @@ def plan_certificates(
 
 
 def _plan_without_keys(
-    ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader, now: float
+    ca: CaState, hosts: t.Sequence[HostCertificates], intent: RenewalIntent, read: Reader, now: float
 ) -> CertificatePlan | Refusal:
     """Plans the certificates for a run that lacks the keys of the CAs that the hosts trust.
 
@@ -65,7 +65,7 @@ def _plan_without_keys(
     rotates = intent.renew == ROTATE_CA
     only_trusted = replace(ca, signing={}, certificates={})
     hosts = [_with_ca_expiry(only_trusted, host, read, now) for host in hosts]
-    keyless = assess(ca, hosts, read)
+    keyless = assess_without_keys(ca, hosts, read)
     if isinstance(keyless, Refusal):
         return keyless
     if rotates and ca.can_rotate and not (keyless.cut_off or keyless.vacant):
@@ -78,7 +78,7 @@ def _plan_without_keys(
         # A member that is cut off needs a certificate from a CA that no running member trusts yet.
         restart = tuple(host.name for host in hosts if host.is_member)
         stage = SIGNING
-    expiring: list[Expiring] = []
+    expiring: list[ExpiringCertificate] = []
     if not rotates:
         for host in hosts:
             expiring += host.expiring
@@ -94,7 +94,7 @@ def _plan_without_keys(
 
 
 def _plan_with_keys(
-    ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader, now: float
+    ca: CaState, hosts: t.Sequence[HostCertificates], intent: RenewalIntent, read: Reader, now: float
 ) -> CertificatePlan | Refusal:
     """Plans the certificates for a run that lacks no CA key that it needs.
 
@@ -166,7 +166,7 @@ def _expired_ca_paths(ca: CaState, read: Reader, now: float) -> tuple[str, ...]:
     return tuple(expired)
 
 
-def _refuse_expired_ca(ca: CaState, expired: t.Sequence[str], intent: Intent) -> Refusal | None:
+def _refuse_expired_ca(ca: CaState, expired: t.Sequence[str], intent: RenewalIntent) -> Refusal | None:
     """Refuses a run that renews only due certificates if a signing CA is among the `expired` paths."""
     files = [f"{path}.crt" for path in expired if path in ca.signers.values()]
     if not files or intent.renew != DUE:
@@ -205,7 +205,7 @@ def _bundles_without_signer(ca: CaState, host: HostCertificates, read: Reader) -
     return tuple(stale_bundles)
 
 
-def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates], intent: Intent) -> CaRecovery:
+def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates], intent: RenewalIntent) -> CaRecovery:
     """Plans which of the `expired` CAs to extend, and which members to restart together with valid CA bundles."""
     running = [host for host in hosts if host.is_running]
     restart = {host.name for host in running if host.ca_expiry.bundles}
@@ -230,7 +230,9 @@ def _days_left_by_bundle(ca: CaState, read: Reader, now: float) -> dict[str, flo
     return {file: (end - now) / SECONDS_PER_DAY for file, end in ends.items()}
 
 
-def _is_replaced(expiring: Expiring, plan: HostPlan, intent: Intent, new_days: t.Mapping[str, float]) -> bool:
+def _is_replaced(
+    expiring: ExpiringCertificate, plan: HostPlan, intent: RenewalIntent, new_days: t.Mapping[str, float]
+) -> bool:
     """Returns whether this run replaces an expiring certificate or CA on its host.
 
     `new_days` has the days until expiry for each CA bundle that the host is to get.
@@ -243,7 +245,10 @@ def _is_replaced(expiring: Expiring, plan: HostPlan, intent: Intent, new_days: t
 
 
 def _expiry_warnings(
-    hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent, new_days: t.Mapping[str, float]
+    hosts: t.Sequence[HostCertificates],
+    plans: t.Sequence[HostPlan],
+    intent: RenewalIntent,
+    new_days: t.Mapping[str, float],
 ) -> tuple[str, ...]:
     """Returns warnings about expiring certificates and CAs that this run leaves, except expired CAs that are in use."""
     not_renewed = []
@@ -255,7 +260,7 @@ def _expiry_warnings(
     return expiry_lines(not_renewed, advice)
 
 
-def _plan_host(ca: CaState, host: HostCertificates, intent: Intent) -> HostPlan:
+def _plan_host(ca: CaState, host: HostCertificates, intent: RenewalIntent) -> HostPlan:
     """Decides whether a host gets new CA bundles or certificates, and whether it has completed the rotation stage."""
     installs_ca = any(host.files.get(f"{name}.crt") != ca.bundle(name) for name in CAS)
     renews = bool(host.missing or host.due or (intent.is_private and intent.renew == ALL))
@@ -264,7 +269,7 @@ def _plan_host(ca: CaState, host: HostCertificates, intent: Intent) -> HostPlan:
     return HostPlan(host.name, installs_ca, renews, has_arrived, host.serves_tls, host.serves_unusable, host.reasons)
 
 
-def _restarts_all(stage: str, is_stage_complete: bool, intent: Intent) -> bool:
+def _restarts_all(stage: str, is_stage_complete: bool, intent: RenewalIntent) -> bool:
     """Returns whether a CA rotation that continues from this stage restarts every member."""
     if stage == SETTLED:
         # A run that only finishes an earlier rotation creates no CA, and restarts only outdated members.
@@ -282,7 +287,9 @@ def _installed_files(host: HostCertificates, read: Reader) -> TlsFiles:
     return _parse_tls_files(host.name, host.files, read, is_current=not host.is_running or host.mark == mark)
 
 
-def _planned_files(ca: CaState, host: HostCertificates, plan: HostPlan, intent: Intent, read: Reader) -> TlsFiles:
+def _planned_files(
+    ca: CaState, host: HostCertificates, plan: HostPlan, intent: RenewalIntent, read: Reader
+) -> TlsFiles:
     """Returns the parsed CA bundles and new certificates that a host is to get."""
     files = {f"{name}.crt": ca.bundle(name) for name in CAS}
     if plan.renews:

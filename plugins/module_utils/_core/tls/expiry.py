@@ -15,7 +15,7 @@ _RECOVER_CA = "If it is a private CA of the role, run quorum.etcd.rotate_certifi
 
 
 @dataclass(frozen=True)
-class Expiring:
+class ExpiringCertificate:
     """An expiring certificate, by host and file name. `days` is the whole days left, negative after expiry."""
 
     host: str
@@ -34,7 +34,7 @@ def days_left(issued: IssuedCertificate, now: float) -> int:
     return math.floor((issued.not_after - now) / SECONDS_PER_DAY)
 
 
-def expiry_lines(expiring: t.Iterable[Expiring], advice: str | None = None) -> tuple[str, ...]:
+def expiry_lines(expiring: t.Iterable[ExpiringCertificate], advice: str | None = None) -> tuple[str, ...]:
     """Returns one sentence per expiring certificate with all affected hosts, the earliest expiry first.
 
     `advice` follows each sentence. Without it, only an expired CA gets a next step.
@@ -51,7 +51,7 @@ def expiry_lines(expiring: t.Iterable[Expiring], advice: str | None = None) -> t
     )
 
 
-def _describe_certificate(certificate: Expiring) -> str:
+def _describe_certificate(certificate: ExpiringCertificate) -> str:
     if not certificate.is_ca:
         return f"The certificate {certificate.file}"
     if certificate.common_name:
@@ -69,10 +69,10 @@ def _describe_expiry(days: int) -> str:
     return f"expires in {days} days"
 
 
-def expiring_on(host_info: t.Mapping[str, t.Any]) -> t.Iterator[Expiring]:
+def expiring_on(host_info: t.Mapping[str, t.Any]) -> t.Iterator[ExpiringCertificate]:
     """Extracts the expiring certificates from an etcd_host_info result."""
     for certificate in host_info["expiring"]:
         file = certificate["path"].rpartition("/")[2]
-        yield Expiring(
+        yield ExpiringCertificate(
             host_info["host"]["name"], file, certificate["days"], certificate["ca"], certificate["common_name"]
         )

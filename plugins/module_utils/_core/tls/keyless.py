@@ -12,14 +12,14 @@ from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..state.quorum import Quorum
 from .ca_state import CA_OF, CA_SOURCE, CAS, CaState, Reader
-from .certificate_plan import HostCertificates, Keyless
+from .certificate_plan import HostCertificates, KeylessState
 from .lost_ca import find_elsewhere
-from .trust import BUNDLE_OF, Signed, have_common_ca, is_trusted
+from .trust import BUNDLE_OF, CertificateIdentity, have_common_ca, is_trusted
 
 _CERTIFICATE = re.compile("(?ms)^-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----")
 
 
-def assess(ca: CaState, hosts: t.Sequence[HostCertificates], read: Reader) -> Keyless | Refusal:
+def assess_without_keys(ca: CaState, hosts: t.Sequence[HostCertificates], read: Reader) -> KeylessState | Refusal:
     """Returns the CAs that all hosts trust, and which hosts need certificates, for a run without the CA keys.
 
     Refuses if the hosts do not trust each other's certificates, or have no CA in common.
@@ -33,7 +33,7 @@ def assess(ca: CaState, hosts: t.Sequence[HostCertificates], read: Reader) -> Ke
             return _refuse_untrusted(f"the hosts have no common CA in {name}.crt", f"{name}.crt")
     members = [host for host in hosts if host.is_member]
     reasons = [(host.name, _reason_to_sign(host)) for host in hosts]
-    return Keyless(
+    return KeylessState(
         common_cas=common,
         unsigned={name: reason for name, reason in reasons if reason},
         cut_off=[host.name for host in members if _is_cut_off(host)],
@@ -100,12 +100,12 @@ def _refuse_untrusted(message: str, bundle: str) -> Refusal:
 def _common_bundle(hosts: t.Sequence[HostCertificates], file: str, read: Reader) -> str:
     """Returns, as PEM text, the CAs that are in every host's copy of the bundle `file`, so that no host gains a CA."""
     bundles = [_cas_by_pem_block(host, file, read) for host in hosts if host.files.get(file)]
-    candidates: list[tuple[str, Signed]] = []
+    candidates: list[tuple[str, CertificateIdentity]] = []
     for bundle in bundles:
         candidates.extend(bundle.items())
     # Of the copies of an extended CA, the one that expires last counts.
     candidates.sort(key=lambda candidate: -candidate[1].not_after)
-    common: dict[str, Signed] = {}
+    common: dict[str, CertificateIdentity] = {}
     for block, ca in candidates:
         is_on_all_hosts = all(have_common_ca([ca], bundle.values()) for bundle in bundles)
         if is_on_all_hosts and not have_common_ca([ca], common.values()):
@@ -113,7 +113,7 @@ def _common_bundle(hosts: t.Sequence[HostCertificates], file: str, read: Reader)
     return "".join(f"{block}\n" for block in common)
 
 
-def _cas_by_pem_block(host: HostCertificates, file: str, read: Reader) -> dict[str, Signed]:
+def _cas_by_pem_block(host: HostCertificates, file: str, read: Reader) -> dict[str, CertificateIdentity]:
     """Returns each parsed certificate in a host's CA bundle, by its PEM text."""
     cas = {}
     for block in _CERTIFICATE.findall(host.files[file]):

@@ -9,7 +9,7 @@ import ipaddress
 import typing as t
 from dataclasses import dataclass
 
-from .trust import Signed
+from .trust import CertificateIdentity
 
 SECONDS_PER_DAY = 24 * 60 * 60
 
@@ -24,7 +24,7 @@ class IssuedCertificate:
 
     not_after: float
     names: frozenset[str]
-    signed: Signed
+    signed: CertificateIdentity
     not_before: float = 0.0
     usages: frozenset[str] | None = None
     is_ca: bool = False
@@ -41,7 +41,7 @@ class Requirement:
 
     names: tuple[str, ...] = ()
     renew_before_days: float = 30.0
-    ca: Signed | None = None
+    ca: CertificateIdentity | None = None
     key_type: str = ""
 
 
@@ -63,7 +63,7 @@ def _renewal_reasons(issued: IssuedCertificate, required: Requirement, now: floa
         yield CA_REPLACED
     if days <= required.renew_before_days:
         yield f"it expires in {int(days)} days"
-    missing = sorted({comparable(name) for name in required.names} - issued.names)
+    missing = sorted({normalize_name(name) for name in required.names} - issued.names)
     if missing:
         yield f"it does not cover {', '.join(missing)}"
     if required.key_type not in ("", issued.key_type):
@@ -82,7 +82,7 @@ def reason_to_replace(has_given_certificate: bool, has_given_key: bool) -> str:
     return ""
 
 
-def comparable(name: str) -> str:
+def normalize_name(name: str) -> str:
     """Normalizes a name in a certificate: an IP address to its standard form, and a DNS name to lowercase."""
     try:
         return str(ipaddress.ip_address(name))

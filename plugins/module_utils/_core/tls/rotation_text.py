@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from .ca_state import SETTLED, SIGNING, TRUSTED
-from .certificate_plan import ALL, ROTATE_CA, HostCertificates, HostPlan, Intent, changes_trust
+from .certificate_plan import ALL, ROTATE_CA, HostCertificates, HostPlan, RenewalIntent, changes_trust
 
 _CREATE = "new CAs would be created"
 _TRUST_BOTH = "every member would be restarted, one at a time, to trust both the old and the new CAs"
@@ -20,7 +20,9 @@ _TRUST_CURRENT = "members would be restarted, one at a time, to trust the curren
 _TRUST_GIVEN = "members would be restarted, one at a time, to trust the given CAs"
 
 
-def rotation_text(stage: str, hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent) -> str:
+def rotation_text(
+    stage: str, hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: RenewalIntent
+) -> str:
     """Returns the remaining steps of a certificate renewal or CA rotation as one sentence; empty if there are none."""
     if intent.renew == ROTATE_CA:
         steps = _ca_rotation_steps(stage, plans, intent)
@@ -32,7 +34,9 @@ def rotation_text(stage: str, hosts: t.Sequence[HostCertificates], plans: t.Sequ
     return f"{text[0].upper()}{text[1:]}."
 
 
-def _renewal_steps(hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent) -> list[str]:
+def _renewal_steps(
+    hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: RenewalIntent
+) -> list[str]:
     """Returns a clause for each step of a certificate renewal that creates no new CAs."""
     renew_due = _due_renewal_step(plans)
     if intent.is_private and intent.renew == ALL and changes_trust(hosts, plans):
@@ -42,7 +46,7 @@ def _renewal_steps(hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPl
     return renew_due
 
 
-def _ca_rotation_steps(stage: str, plans: t.Sequence[HostPlan], intent: Intent) -> list[str]:
+def _ca_rotation_steps(stage: str, plans: t.Sequence[HostPlan], intent: RenewalIntent) -> list[str]:
     """Returns a clause for each step that a CA rotation takes from this stage, up to where the user stops it."""
     renew_due = _due_renewal_step(plans)
     drop_old_cas = []

@@ -20,7 +20,7 @@ from ..refusals.refusal import Refusal
 
 
 @dataclass(frozen=True)
-class Signed:
+class CertificateIdentity:
     """The identity of a certificate and of its issuer.
 
     `key` and `signing_key` are key identifiers, empty if absent. Names are compared verbatim.
@@ -35,7 +35,7 @@ class Signed:
     public_key: str = field(default="", compare=False)
     not_after: float = field(default=math.inf, compare=False)
 
-    def is_same_ca(self, other_ca: Signed) -> bool:
+    def is_same_ca(self, other_ca: CertificateIdentity) -> bool:
         """Returns whether two CAs verify the same certificates, as a CA does before and after it is extended."""
         if self.fingerprint == other_ca.fingerprint:
             return True
@@ -43,10 +43,10 @@ class Signed:
         is_alike = (self.subject, self.declares_ca) == (other_ca.subject, other_ca.declares_ca)
         return self.has_key_of(other_ca) and is_alike and identifiers_agree
 
-    def has_key_of(self, other_ca: Signed) -> bool:
+    def has_key_of(self, other_ca: CertificateIdentity) -> bool:
         return bool(self.public_key) and self.public_key == other_ca.public_key
 
-    def is_signed_by(self, ca: Signed) -> bool:
+    def is_signed_by(self, ca: CertificateIdentity) -> bool:
         """Returns whether `ca` has issued this certificate, judging by issuer fields and not by the signature.
 
         A self-signed certificate matches only itself.
@@ -61,7 +61,7 @@ class Signed:
 
 
 # A certificate followed by its intermediates. A certificate that is not issued yet is represented by its signing CA.
-Chain = t.Tuple[Signed, ...]
+Chain = t.Tuple[CertificateIdentity, ...]
 
 # The CA bundle that verifies each of a host's certificates.
 BUNDLE_OF: t.Mapping[str, str] = {"server.crt": "ca.crt", "client.crt": "ca.crt", "peer.crt": "peer-ca.crt"}
@@ -84,12 +84,12 @@ class TlsFiles:
     is_current: bool = True
 
 
-def have_common_ca(cas: t.Iterable[Signed], other_cas: t.Collection[Signed]) -> bool:
+def have_common_ca(cas: t.Iterable[CertificateIdentity], other_cas: t.Collection[CertificateIdentity]) -> bool:
     """Returns whether a CA is in both sets of certificates, even if its validity was extended in one of them."""
     return any(any(map(ca.is_same_ca, other_cas)) for ca in cas)
 
 
-def is_trusted(chain: Chain, cas: t.Iterable[Signed]) -> bool:
+def is_trusted(chain: Chain, cas: t.Iterable[CertificateIdentity]) -> bool:
     """Returns whether a certificate leads to one of the CAs, directly or through the intermediates in its chain."""
     trusted = tuple(cas)
     certificate = chain[0]

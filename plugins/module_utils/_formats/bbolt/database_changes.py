@@ -91,7 +91,7 @@ class Transaction:
             number = self._add_branch([*siblings, Child(last.key, number)])
         self._buckets[bucket] = _BUCKET.pack(number, 0)
 
-    def pieces(self) -> tuple[Write, ...]:
+    def file_writes(self) -> tuple[Write, ...]:
         """Returns the writes to perform on the file, in order. The last one commits the transaction."""
         root = self._add_leaf(Element(_IS_BUCKET, name, value) for name, value in sorted(self._buckets.items()))
         meta = Meta(self._meta.page_size, root, self._next_page, self._meta.transaction + 1)

@@ -13,7 +13,7 @@ import struct
 import typing as t
 from dataclasses import dataclass
 
-from ..raft.stored_members import InvalidMember, Members, StoredMember, id_of, member_of
+from ..raft.stored_members import InvalidMember, Members, StoredMember, parse_member_record, parse_stored_id
 from ..wire_format import Malformed, decode
 from .database import ReadAt
 from .database_pages import DamagedPage, Database
@@ -124,7 +124,7 @@ def read_content(read_at: ReadAt) -> DatabaseContent:
         members=reader.part("bucket members", lambda: tuple(_members(database))),
         removed=reader.part(
             "bucket members_removed",
-            lambda: tuple(id_of(_decode_name(key)) for key, _value in database.items(b"members_removed")),
+            lambda: tuple(parse_stored_id(_decode_name(key)) for key, _value in database.items(b"members_removed")),
         ),
         auth_enabled=None if auth is None else auth.get(b"authEnabled") == b"\x01",
         users=reader.part("bucket authUsers", lambda: _key_names(database, b"authUsers")),
@@ -200,7 +200,7 @@ def _raft_learners(value: bytes) -> tuple[int, ...] | None:
 
 def _members(database: Database) -> t.Iterator[StoredMember]:
     for key, value in database.items(b"members"):
-        yield member_of(value, id_of(_decode_name(key)))
+        yield parse_member_record(value, parse_stored_id(_decode_name(key)))
 
 
 def _alarms(database: Database) -> t.Iterator[tuple[int, str]]:

@@ -28,7 +28,7 @@ _PART_BYTES = 256 * 1024
 _ATTEMPTS = 200
 
 
-class Changing(Exception):
+class DatabaseKeepsChanging(Exception):
     """etcd has committed a transaction during every attempt to read a part of the database."""
 
 
@@ -98,7 +98,7 @@ def _read_between_commits(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
         else:
             if newest_meta(read_at).transaction == database.meta.transaction:
                 return result
-    raise Changing
+    raise DatabaseKeepsChanging
 
 
 class _Keys(Database):

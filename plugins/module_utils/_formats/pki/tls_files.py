@@ -37,14 +37,14 @@ def normalize(data: bytes, kind: str) -> str:
 
     Only the text of a KEY holds a private key. Raises PemError.
     """
-    blocks = contents(data, kind)
+    blocks = required_blocks(data, kind)
     text = _original_text(data, kind)
     if _read_by_etcd(text.encode(), kind) == [block.content for block in blocks] and not _BLANK_LINE.search(text):
         return text
     return pem.encode(blocks)
 
 
-def contents(data: bytes, kind: str) -> list[Block]:
+def required_blocks(data: bytes, kind: str) -> list[Block]:
     """Returns the blocks that etcd needs from a file, in the order in which it needs them. Raises PemError."""
     if kind == KEY:
         return [pem.private_key(data)]
@@ -68,7 +68,7 @@ def contents(data: bytes, kind: str) -> list[Block]:
 
 def format_problem(data: bytes, kind: str) -> str:
     """Returns why etcd would not read all of a TLS file as it is; empty if it would. Raises PemError."""
-    needed = [block.content for block in contents(data, kind)]
+    needed = [block.content for block in required_blocks(data, kind)]
     readable = _read_by_etcd(data, kind)
     if readable == needed:
         return ""

@@ -17,7 +17,7 @@ import typing as t
 
 from ..wire_format import encode
 from .crc32c import crc32c
-from .write_ahead_log import framed
+from .write_ahead_log import encode_frame
 
 _METADATA, _ENTRY, _STATE, _CHECKSUM, _SNAPSHOT = range(1, 6)
 _CONFIGURATION_ENTRY = 1
@@ -119,7 +119,7 @@ def new_wal(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, byte
         record: dict[str, t.Any] = {"type": kind, "crc": checksum}
         if data:
             record["data"] = data
-        log += framed(encode("Record", record))
+        log += encode_frame(encode("Record", record))
     return log
 
 

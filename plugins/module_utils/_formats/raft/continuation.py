@@ -12,7 +12,7 @@ from ..wire_format import Fields, Malformed, decode, encode
 from .bootstrap_files import NewCluster, new_wal
 from .crc32c import crc32c
 from .raft_log import ENTRY, SNAPSHOT, STATE, Damaged, LogReader
-from .write_ahead_log import framed, frames
+from .write_ahead_log import encode_frame, read_frames
 
 # No leader has this term, so only a restore takes a snapshot in it.
 RESTORE_TERM = 1
@@ -150,7 +150,7 @@ class ReplayWriter:
         self._term = RESTORE_TERM
         snapshot = {"index": cluster.raft_index, "term": RESTORE_TERM, "conf_state": {"voters": cluster.voters}}
         head = new_wal(cluster.voters[0], cluster.cluster_id, [(SNAPSHOT, encode("SnapshotRecord", snapshot))])
-        _position, last_record = list(frames((head,)))[-1]
+        _position, last_record = list(read_frames((head,)))[-1]
         self._checksum = decode("Record", last_record)["crc"]
         write(head)
 
@@ -178,15 +178,17 @@ class ReplayWriter:
 
     def _write_record(self, kind: int, data: bytes) -> None:
         self._checksum = crc32c(data, self._checksum)
-        self._write(framed(encode("Record", {"type": kind, "crc": self._checksum, "data": data})))
+        self._write(encode_frame(encode("Record", {"type": kind, "crc": self._checksum, "data": data})))
 
 
 def written_keys(entry: Fields) -> t.Iterator[bytes]:
     """Yields the keys that an entry may put or delete; for a range, its start. Raises Malformed."""
-    return (decode("KeyRequest", content).get("key", b"") for _name, content in writes(data_request(entry) or {}))
+    return (
+        decode("KeyRequest", content).get("key", b"") for _name, content in write_operations(data_request(entry) or {})
+    )
 
 
-def writes(request: Fields) -> t.Iterator[tuple[str, bytes]]:
+def write_operations(request: Fields) -> t.Iterator[tuple[str, bytes]]:
     """Yields the name and the encoded content of each `put` and `delete_range` in a request.
 
     Includes those in both branches of a transaction. Raises Malformed.

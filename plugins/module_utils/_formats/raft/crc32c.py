@@ -33,7 +33,7 @@ def crc32c(content: bytes, crc: int = 0) -> int:
     return crc ^ _ALL_ONES
 
 
-def all_match(records: t.Iterable[tuple[bytes, int, int]]) -> bool:
+def all_checksums_match(records: t.Iterable[tuple[bytes, int, int]]) -> bool:
     """Returns whether `crc32c(content, before) == after` for each such triple. Faster than a call for each."""
     # With both checksums mixed in, a valid record is a multiple of the polynomial, and so is a concatenation of them.
     multiples = []

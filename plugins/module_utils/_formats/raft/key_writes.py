@@ -9,7 +9,7 @@ import typing as t
 
 from ..wire_format import Fields, decode
 from .committed import CommittedReader
-from .continuation import data_request, writes
+from .continuation import data_request, write_operations
 
 
 class LoggedWrite(t.NamedTuple):
@@ -47,7 +47,7 @@ def _writes_of(entry: Fields) -> t.Iterator[LoggedWrite]:
     guards = decode("LoggedGuards", request.get("txn", b"")).get("compare", ())
     # A guard without a result tests for equality, and only an existing key has a mod_revision.
     existing = {guard.get("key") for guard in guards if guard.get("mod_revision") and "result" not in guard}
-    for name, content in writes(request):
+    for name, content in write_operations(request):
         if name == "put":
             fields = decode("PutRequest", content)
             value = fields.get("value", b"")

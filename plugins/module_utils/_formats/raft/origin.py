@@ -31,7 +31,7 @@ class StoredPut(t.NamedTuple):
     age: int
 
 
-class Reached(Exception):
+class EntryReached(Exception):
     """The signal that stops reading a WAL, because the reader has reached the entry that it needs."""
 
 
@@ -86,7 +86,7 @@ class OriginReader(LogReader):
         super()._read_record(kind, data)
         is_past = kind == STATE and self._last_entry >= self._index
         if is_past and decode("HardState", data).get("commit", 0) >= self._index:
-            raise Reached
+            raise EntryReached
 
 
 def has_put(request: bytes, put: StoredPut) -> bool:

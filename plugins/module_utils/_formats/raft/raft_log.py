@@ -15,9 +15,9 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..wire_format import Fields, Malformed, decode, read_varint
-from .crc32c import all_match, crc32c
+from .crc32c import all_checksums_match, crc32c
 from .stored_members import InvalidMember, MemberChange, attribute_change, configuration_change, v2_attribute_change
-from .write_ahead_log import Torn, end_of_frame, frames
+from .write_ahead_log import Torn, end_of_frame, read_frames
 
 _METADATA = 1
 ENTRY = 2
@@ -147,7 +147,7 @@ def entry_span(chunks: t.Iterable[bytes]) -> tuple[list[tuple[int, int]], int]:
         return int(decode("Entry", data).get("Index", 0))
 
     with contextlib.suppress(Torn):
-        for _position, content in frames(chunks):
+        for _position, content in read_frames(chunks):
             record_type = content[1:2]
             if record_type == _ENTRY_BYTE:
                 last_entry = content
@@ -164,7 +164,7 @@ def _batches(chunks: t.Iterable[bytes], offset: int) -> t.Iterator[list[tuple[in
     """
     batch: list[tuple[int, bytes]] = []
     try:
-        for frame in frames(chunks, offset):
+        for frame in read_frames(chunks, offset):
             batch.append(frame)
             if frame[0] - batch[0][0] > _BATCH_BYTES:
                 yield batch
@@ -246,7 +246,7 @@ class LogReader:
         records = [_parse_record(content) for _position, content in batch]
         previous = [self._checksum, *(checksum for _kind, checksum, _data in records)]
         # Only if this fast check fails are the records verified one by one.
-        is_verified = all_match(
+        is_verified = all_checksums_match(
             (data, before, checksum) for (kind, checksum, data), before in zip(records, previous) if kind != _CHECKSUM
         )
         for (position, content), (kind, checksum, data) in zip(batch, records):

@@ -24,7 +24,7 @@ class SnapshotFile:
     voters: tuple[int, ...] = ()
 
 
-def named(name: str) -> tuple[int, int] | None:
+def parse_snapshot_name(name: str) -> tuple[int, int] | None:
     """Parses the term and index from a snapshot's file name; None for any other name."""
     parts = _NAME.fullmatch(name)
     if parts is None:

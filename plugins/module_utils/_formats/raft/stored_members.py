@@ -57,14 +57,14 @@ class Members(t.NamedTuple):
     removed: frozenset[int]
 
 
-def id_of(text: str) -> int:
+def parse_stored_id(text: str) -> int:
     """Parses a hexadecimal member ID, which etcd uses as a key. Raises InvalidMember."""
     if not _HEXADECIMAL.fullmatch(text):
         raise InvalidMember(f"{text!r:.60} is not a member ID")
     return int(text, 16)
 
 
-def member_of(value: str | bytes, member_id: int) -> StoredMember:
+def parse_member_record(value: str | bytes, member_id: int) -> StoredMember:
     """Parses a JSON member record from the database or a ConfChange. Raises InvalidMember."""
     fields = _parse_json_object(value)
     if fields.get("id") != member_id:
@@ -97,7 +97,8 @@ def members_in_v2(store: bytes) -> Members | None:
         members = (nodes["members"].get("Children") or {}).items()
         removed = (nodes.get("removed_members") or {}).get("Children") or {}
         records_by_id = {
-            id_of(name): {key: child["Value"] for key, child in node["Children"].items()} for name, node in members
+            parse_stored_id(name): {key: child["Value"] for key, child in node["Children"].items()}
+            for name, node in members
         }
         present = {}
         for member_id, records in records_by_id.items():
@@ -106,7 +107,7 @@ def members_in_v2(store: bytes) -> Members | None:
                 **_parse_json_object(records.get("attributes", "{}")),
             }
             present[member_id] = _member_from_fields(member_id, fields)
-        return Members(present, frozenset(map(id_of, removed)))
+        return Members(present, frozenset(map(parse_stored_id, removed)))
     except InvalidMember:
         raise
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
@@ -124,7 +125,7 @@ def configuration_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
     if kind not in (_ADD_NODE, _UPDATE_NODE, _ADD_LEARNER_NODE):
         raise Malformed(f"entry {index} has an unknown membership change type")
     context = change.get("context", b"")
-    member = member_of(context, member_id)
+    member = parse_member_record(context, member_id)
     if kind == _UPDATE_NODE:
         yield MemberChange(index, UPDATE, member)
     elif _parse_json_object(context).get("isPromote"):
@@ -154,7 +155,7 @@ def v2_attribute_change(index: int, method: str, path: str, value: str) -> t.Ite
         yield MemberChange(index, ATTRIBUTES, _member_from_fields(int(match.group(1), 16), _parse_json_object(value)))
 
 
-def applied(members: Members, changes: t.Iterable[MemberChange]) -> Members:
+def apply_member_changes(members: Members, changes: t.Iterable[MemberChange]) -> Members:
     """Returns the members after applying the changes.
 
     Like etcd, this skips a change that is committed but invalid (etcd 3.7.3 server/etcdserver/api/membership/cluster.go

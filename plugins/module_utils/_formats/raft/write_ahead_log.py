@@ -40,7 +40,7 @@ class Torn(ValueError):
 def identity_of(head: bytes) -> tuple[int, int]:
     """Returns the member ID and cluster ID from the first HEAD_BYTES of a segment. Raises InvalidWalHeader."""
     try:
-        for _position, content in itertools.islice(frames((head,)), _RECORDS_BEFORE_METADATA):
+        for _position, content in itertools.islice(read_frames((head,)), _RECORDS_BEFORE_METADATA):
             record = decode("Record", content)
             if record.get("type") == _METADATA:
                 metadata = decode("Metadata", record.get("data", b""))
@@ -52,7 +52,7 @@ def identity_of(head: bytes) -> tuple[int, int]:
     raise InvalidWalHeader("it does not start with a metadata record")
 
 
-def framed(record: bytes) -> bytes:
+def encode_frame(record: bytes) -> bytes:
     """Encodes a record as a frame, padded to a multiple of eight bytes (encoder.go encodeFrameSize)."""
     padding = -len(record) % LENGTH_BYTES
     length = len(record)
@@ -67,7 +67,7 @@ def end_of_frame(position: int, record: bytes) -> int:
     return position + len(record) + -len(record) % LENGTH_BYTES
 
 
-def frames(chunks: t.Iterable[bytes], position: int = 0) -> t.Iterator[tuple[int, bytes]]:
+def read_frames(chunks: t.Iterable[bytes], position: int = 0) -> t.Iterator[tuple[int, bytes]]:
     """Yields the offset and content of each record in a segment, up to its end or the preallocated zeros.
 
     Buffers at most one chunk and one frame. Raises Torn, also if data follows the zeros: parts of the last write can

@@ -137,7 +137,7 @@ class AuthChange(abc.ABC, t.Generic[State, Plan]):
     def _replan(self) -> tuple[State, Plan, Endpoint]:
         """Returns the current state, the plan and the endpoint to send it to. Raises Refused, EtcdError."""
         cluster = observe_changeable(self._pool, self._waiter, self._remember_cluster)
-        endpoint = t.cast("Endpoint", self._pool.voter_of(cluster))  # with quorum, a voting member responds
+        endpoint = t.cast("Endpoint", self._pool.voter_endpoint(cluster))  # with quorum, a voting member responds
         state = self._read_state(endpoint)
         verdict = self._plan(state)
         if isinstance(verdict, Refusal):

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ..._client.errors import SERVER_ERROR, EtcdError
 from ..._core.deploy import authentication
-from ..._core.deploy.authentication import Authentication, AuthenticationPlan, plan_authentication, plan_reset
+from ..._core.deploy.authentication import Authentication, AuthenticationPlan, plan_authentication, plan_password_reset
 from ..._core.state.model import hex_id
 from .auth_store import AuthChange, Outcome
 
@@ -60,7 +60,7 @@ class _EnableAuthentication(AuthChange[Authentication, AuthenticationPlan]):
         return plan_authentication(state, self._accept)
 
     def _expected_state(self, state: Authentication) -> Authentication:
-        return authentication.enabled(state)
+        return authentication.state_after_enabling(state)
 
     def _send(self, endpoint: Endpoint, step: str) -> None:
         _REQUESTS[step](endpoint, self._pool.connection.password or "")
@@ -80,7 +80,7 @@ class _ResetRootPassword(AuthChange[Authentication, AuthenticationPlan]):
         )
 
     def _plan(self, state: Authentication) -> AuthenticationPlan | Refusal:
-        return plan_reset(state, hex_id(self._statuses[0].cluster_id), self._cluster_id)
+        return plan_password_reset(state, hex_id(self._statuses[0].cluster_id), self._cluster_id)
 
     def _expected_state(self, state: Authentication) -> Authentication:
         return replace(state, has_other_password=False)

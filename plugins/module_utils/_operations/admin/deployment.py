@@ -38,7 +38,7 @@ class Decision:
     rejection: EtcdError | None = None
 
 
-def decide(pool: EndpointPool, planner: Planner, wait_timeout: float, clock: Clock = time) -> Decision:
+def decide_deployment(pool: EndpointPool, planner: Planner, wait_timeout: float, clock: Clock = time) -> Decision:
     """Observes the cluster, and returns the deployment that `planner` derives from it.
 
     Waits up to `wait_timeout` seconds for a transient refusal to clear. Raises Refused, EtcdError, InvalidEndpoint.

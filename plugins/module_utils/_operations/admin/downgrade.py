@@ -122,7 +122,7 @@ class _Run:
                 self._waiter.wait_out(refusal, cluster)
             elif self._validate_target(minor, cluster):
                 if self._check_mode:
-                    return self._outcome(downgrade.enabled(cluster, minor), (step,))
+                    return self._outcome(downgrade.predict_enabled(cluster, minor), (step,))
                 if self._ensure_lock(cluster):
                     self._request(step, lambda: self._voter().downgrade_enable(format_minor(minor)))
 
@@ -135,7 +135,7 @@ class _Run:
                 self._record_if_requested(step)
                 return self._outcome(cluster)
             if self._check_mode:
-                return self._outcome(downgrade.cancelled(cluster), (step,))
+                return self._outcome(downgrade.predict_cancelled(cluster), (step,))
             self._request(step, lambda: self._voter().downgrade_cancel())
             if self._done:
                 cluster = self._observe_until(check_changeable)
@@ -235,7 +235,7 @@ class _Run:
         if self._lock.is_held:
             return True
         if not self._lock.acquire(self._voter()):
-            self._waiter.wait_out(server.locked(cluster, self._lock.may_be_our_own), cluster)
+            self._waiter.wait_out(server.lock_taken_refusal(cluster, self._lock.may_be_our_own), cluster)
         return False
 
     # -- observation ---------------------------------------------------------------------------------------------------
@@ -266,7 +266,7 @@ class _Run:
 
     def _voter(self) -> Endpoint:
         """Returns the endpoint of the leader or another voting member. With quorum, at least one responds."""
-        return t.cast("Endpoint", self._pool.voter_of(t.cast(Cluster, self._latest)))
+        return t.cast("Endpoint", self._pool.voter_endpoint(t.cast(Cluster, self._latest)))
 
     def _outcome(self, after: Cluster, steps: tuple[Step, ...] = ()) -> Outcome:
         return Outcome(

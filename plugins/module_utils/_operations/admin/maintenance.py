@@ -14,7 +14,7 @@ import typing as t
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._core.health.alarms import KIND_OF
-from ..._core.health.space import after_failure
+from ..._core.health.space import failed_defragmentation_step
 from ..._core.member.plan import Plan, Verdict
 from ..._core.refusals import server, terms
 from ..._core.refusals.advice import Text, advise
@@ -103,7 +103,7 @@ class _Run:
             raise ApplyFailed(cause, tuple(self._done), waits, self._latest, tuple(self._freed)) from cause
         finally:
             if self._lock is not None and self._latest is not None:
-                self._lock.release(self._pool.voter_of(self._latest))
+                self._lock.release(self._pool.voter_endpoint(self._latest))
 
     def _converge(self) -> Outcome:
         """Observes the cluster, plans and executes the first step, until no step remains. Check mode only plans."""
@@ -155,12 +155,12 @@ class _Run:
                 self._clock.monotonic, self._pool.connection.request_timeout, largest_db_size / SLOWEST_BYTES_PER_SECOND
             )
         if not self._lock.acquire(self._voter(cluster)):
-            self._waiter.wait_out(server.locked(cluster, self._lock.may_be_our_own), cluster)
+            self._waiter.wait_out(server.lock_taken_refusal(cluster, self._lock.may_be_our_own), cluster)
         return False
 
     def _voter(self, cluster: Cluster) -> Endpoint:
         """Returns the endpoint of the leader or another voting member. With quorum, at least one responds."""
-        return t.cast("Endpoint", self._pool.voter_of(cluster))
+        return t.cast("Endpoint", self._pool.voter_endpoint(cluster))
 
     # -- steps ---------------------------------------------------------------------------------------------------------
 
@@ -177,7 +177,7 @@ class _Run:
             self._done.append(step)
         if step.action == steps.DEFRAGMENT and self._lock is not None:
             # The remaining TTL may be too short for the next member.
-            self._lock.release(self._pool.voter_of(cluster))
+            self._lock.release(self._pool.voter_endpoint(cluster))
 
     def _request(self, step: Step, cluster: Cluster) -> bool:
         """Sends a step's request, and returns whether etcd acknowledged it.
@@ -212,7 +212,7 @@ class _Run:
             endpoint.defragment(timeout=DEFRAG_START_SECONDS + size_before / SLOWEST_BYTES_PER_SECOND)
         except EtcdError as error:
             if error.code in (errors.SERVER_ERROR, *errors.UNCERTAIN):
-                error.next_step = after_failure(cluster, step, error.server_message)
+                error.next_step = failed_defragmentation_step(cluster, step, error.server_message)
             raise
         seconds = round(self._clock.monotonic() - began, 3)
         self._freed.append(DefragResult(step.member_id, step.name, size_before, endpoint.status().db_size, seconds))

@@ -10,7 +10,7 @@ import typing as t
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._client.responses import release
+from ..._client.responses import major_and_minor
 from ..._core.access import users
 from ..._core.access.plan import AccessPlan, AccessStep
 from ..._core.access.users import User, UserGoal
@@ -70,7 +70,7 @@ class _UserChange(AuthChange[User, AccessPlan]):
             defined_roles=endpoint.role_list() if self._goal.roles else (),
             is_auth_enabled=is_enabled,
             is_in_use=is_enabled and name in _login_names(self._pool.connection),
-            supports_no_password=all(release(status.version) != (3, 3) for status in self._statuses),
+            supports_no_password=all(major_and_minor(status.version) != (3, 3) for status in self._statuses),
         )
 
     def _compare_password(self, endpoint: Endpoint, is_auth_enabled: bool) -> str:

@@ -16,7 +16,7 @@ from ..._formats.raft.continuation import MissingEntries, Visit
 from ..._formats.raft.raft_log import Damaged
 from ..._formats.wire_format import Fields
 from ..cluster.endpoint_pool import EndpointPool
-from ..data.raft_files import read_from
+from ..data.raft_files import read_wal_from
 from .state import State
 from .store import NewIncrement, Store
 
@@ -105,7 +105,7 @@ def _read_committed(state: State, wal_dir: str, commit: Commit | None, visit: Vi
         reader = CommittedReader(state.read_index, visit)
         error = None
         try:
-            read_from(wal_dir, state.position, reader)
+            read_wal_from(wal_dir, state.position, reader)
         except Damaged as damage:
             error = damage
         reader.release_confirmed(term, applied)

@@ -25,7 +25,7 @@ from ..backup.encrypted import Identity, decrypt
 from ..backup.staging import require_room
 from ..cluster.exceptions import Refused
 from ..host.digest import file_digest
-from ..keys.spool import create
+from ..keys.spool import create_private_file
 from ..restore.history_check import read_ending
 from . import bundle
 from .directory import find_increments
@@ -60,7 +60,7 @@ def collect(request: Request, bundle_path: str, identity: Identity | None) -> tu
     Refused and OSError.
     """
     collector = _Collector(request, bundle_path, identity)
-    with create(bundle_path) as output:
+    with create_private_file(bundle_path) as output:
         while collector.add_next(output):
             pass
     return collector.result(), collector.warnings

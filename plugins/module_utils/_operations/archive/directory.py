@@ -68,7 +68,7 @@ def remove_orphans(directory: str, spared_backup: str = "") -> None:
 
 
 @contextlib.contextmanager
-def locked(directory: str) -> t.Iterator[None]:
+def lock_directory(directory: str) -> t.Iterator[None]:
     """Holds an exclusive lock on a directory during the block.
 
     Waits for any other job of this host that has the lock. That job's time limit ends the wait.

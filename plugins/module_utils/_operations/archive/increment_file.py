@@ -12,7 +12,7 @@ import zipfile
 import zlib
 
 from ..._core.archive.increments import Base, Header
-from ..._formats.raft.write_ahead_log import Torn, framed, frames
+from ..._formats.raft.write_ahead_log import Torn, encode_frame, read_frames
 from ..._formats.wire_format import Fields, Malformed, decode, encode
 from ..host.stored_format import StoredFormat, field
 
@@ -37,7 +37,7 @@ class IncrementWriter:
         self._checksum = hashlib.sha256()
 
     def add(self, entry: Fields) -> None:
-        frame = framed(encode("Entry", entry))
+        frame = encode_frame(encode("Entry", entry))
         self._checksum.update(frame)
         self._entries.write(frame)
 
@@ -76,7 +76,7 @@ class Increment:
 
     def entries(self) -> t.Iterator[Fields]:
         with _as_damage():
-            for _position, record in frames(self._chunks()):
+            for _position, record in read_frames(self._chunks()):
                 yield decode("Entry", record)
 
     def _chunks(self) -> t.Iterator[bytes]:

@@ -58,10 +58,10 @@ def encrypt(source: str, target: str, recipients: t.Sequence[str], machine: str 
         keys = parse_recipients(recipients)
     except InvalidRecipients as error:
         cause = f"the list of recipients is invalid. {error}".rstrip(".")
-        raise Refused(encryption.not_encrypted(machine, cause)) from None
+        raise Refused(encryption.encryption_failed(machine, cause)) from None
     problem = _encrypt_for(keys, machine, source, target)
     if problem:
-        raise Refused(_recipient_refusal(keys, machine) or encryption.not_encrypted(machine, problem))
+        raise Refused(_recipient_refusal(keys, machine) or encryption.encryption_failed(machine, problem))
 
 
 def _encrypt_for(keys: t.Sequence[str], machine: str, source: str = os.devnull, target: str = os.devnull) -> str:

@@ -61,7 +61,7 @@ def staging_file(directory: str, size: int) -> t.Iterator[str]:
 
 
 @contextlib.contextmanager
-def replacement(path: str) -> t.Iterator[str]:
+def staged_replacement(path: str) -> t.Iterator[str]:
     """Yields a temporary path whose file replaces `path` if the block succeeds. Raises Refused."""
     require_replaceable(path)
     directory = os.path.dirname(path)

@@ -51,7 +51,7 @@ def replay_extension(origin: ReplayOrigin, sha256: str) -> str:
     return f".until-{until}.{sha256[:_CHECKSUM_CHARS]}{PLAIN_EXTENSION}"
 
 
-def identify(path: str) -> Backup | None:
+def identify_backup(path: str) -> Backup | None:
     """Returns the backup at this path, or None if the file or a matching record is missing."""
     record = read_record(path)
     if record is None or record.taken_at is None:
@@ -67,7 +67,7 @@ def identify(path: str) -> Backup | None:
 
 def all_backups(directory: str) -> list[Backup]:
     """Returns the backups and replay results in a directory, the newest first. Raises OSError."""
-    backups = filter(None, map(identify, _paths_of_records(directory)))
+    backups = filter(None, map(identify_backup, _paths_of_records(directory)))
     return sorted(backups, key=lambda backup: (backup.taken, backup.written), reverse=True)
 
 
@@ -103,7 +103,7 @@ def _paths_of_records(directory: str) -> list[str]:
     return [os.path.join(directory, name[: -len(SUFFIX)]) for name in names if name.endswith(SUFFIX)]
 
 
-def listing(directory: str, path: str = "", counts_keys: bool = False) -> Listing:
+def build_listing(directory: str, path: str = "", counts_keys: bool = False) -> Listing:
     """Describes the backups in the directory and the file at `path`, and reports what cannot be read."""
     result: Listing = {"backups": [], "file": None, "problem": ""}
     try:
@@ -133,7 +133,7 @@ def _describe_file(path: str) -> FoundFile | None:
 
 def is_replayed(path: str) -> bool:
     """Returns whether the file is the result of a point-in-time replay, according to its record."""
-    backup = identify(path)
+    backup = identify_backup(path)
     return bool(backup and backup.record.replay)
 
 

@@ -68,7 +68,7 @@ def plain_backup_warnings(directory: str) -> list[str]:
     return [f"{directory} has backups that are not encrypted, such as {min(plain)}. Delete them when you can."]
 
 
-def decrypted(path: str, directory: str, identity: Identity) -> str:
+def decrypt_into(path: str, directory: str, identity: Identity) -> str:
     """Decrypts a backup into `directory`, and returns the path of the copy.
 
     The copy gets the backup's record and modification time. Raises Refused and OSError.

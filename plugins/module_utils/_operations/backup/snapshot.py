@@ -17,7 +17,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from ..._client import errors, rpcs
 from ..._client.errors import EtcdError
 from ..._client.gateway.http_endpoints import lists_v2_keys
-from ..._client.transport import failure
+from ..._client.transport import call_error
 from ..._core.backup.snapshot_refusals import check_disk_space, no_intact_copy, unusable_path
 from ..._core.backup.snapshots import Snapshot, Source, snapshot_sources
 from ..._core.refusals.refusal import Refusal
@@ -244,7 +244,7 @@ class _ChunkWriter:
 
 
 def _stream_error(endpoint: Endpoint, why: str) -> EtcdError:
-    return failure(errors.SERVER_ERROR, rpcs.SNAPSHOT, endpoint.url, why)
+    return call_error(errors.SERVER_ERROR, rpcs.SNAPSHOT, endpoint.url, why)
 
 
 def _write_all(descriptor: int, content: bytes) -> None:

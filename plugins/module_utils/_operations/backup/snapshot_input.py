@@ -43,7 +43,7 @@ def open_snapshot(
                 _unpack(path, plain, DEFAULT_MAX_SIZE if max_size is None else max_size)
                 if _lacks_checksum(plain, path, skip_hash_check):
                     append_checksum(plain)
-            with shown_as(plain, path):
+            with refusals_naming(plain, path):
                 snapshot = read_snapshot(plain)
         except NoSpace as error:
             raise Refused(restore_checks.no_scratch_space(f"unpack {path}", str(error))) from error
@@ -53,7 +53,7 @@ def open_snapshot(
 
 
 @contextlib.contextmanager
-def shown_as(copy: str, name: str) -> t.Iterator[None]:
+def refusals_naming(copy: str, name: str) -> t.Iterator[None]:
     """Replaces the path of a temporary `copy` with the `name` of the user's file in a refusal that the block raises."""
     try:
         yield

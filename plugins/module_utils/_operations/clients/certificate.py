@@ -11,7 +11,7 @@ from ..._client.errors import EtcdError
 from ..._core.config.client_config import CA_FILE, CERTIFICATE_FILE, KEY_FILE
 from ..._core.tls.trust import Chain, is_trusted
 from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificates
-from ..host.file_facts import CertificateSpec, certificate_due, signed, text_of
+from ..host.file_facts import CertificateSpec, read_text_if_exists, to_signed, why_certificate_is_due
 from ..tls.served_certificate import CertificateCheck, verify_certificates
 
 
@@ -24,7 +24,7 @@ def _parse_certificates(text: str | None) -> t.Sequence[Certificate]:
 
 
 def _parse_chain(text: str | None) -> Chain:
-    return tuple(map(signed, _parse_certificates(text)))
+    return tuple(map(to_signed, _parse_certificates(text)))
 
 
 class Renewal(t.NamedTuple):
@@ -44,18 +44,20 @@ def renewal_of(directory: str, signing_ca: str, common_name: str | None, within_
     """
     path = f"{directory}/{CERTIFICATE_FILE}"
     spec = CertificateSpec(renew_before_days=0, key=f"{directory}/{KEY_FILE}", ca=signing_ca)
-    reason = certificate_due(path, spec, now)
+    reason = why_certificate_is_due(path, spec, now)
     if reason:
         return Renewal(reason)
-    if common_name not in (None, _parse_certificates(text_of(path))[0].common_name):
+    if common_name not in (None, _parse_certificates(read_text_if_exists(path))[0].common_name):
         return Renewal("its common name has changed")
-    reason = certificate_due(path, CertificateSpec(renew_before_days=within_days), now)
+    reason = why_certificate_is_due(path, CertificateSpec(renew_before_days=within_days), now)
     return Renewal(reason, can_wait=bool(reason))
 
 
 def would_lose_trust(directory: str, bundle: str) -> bool:
     """Returns whether the CA bundle in a client's directory verifies its certificate, and the new `bundle` does not."""
-    chain, installed = (_parse_chain(text_of(f"{directory}/{name}")) for name in (CERTIFICATE_FILE, CA_FILE))
+    chain, installed = (
+        _parse_chain(read_text_if_exists(f"{directory}/{name}")) for name in (CERTIFICATE_FILE, CA_FILE)
+    )
     return bool(chain) and is_trusted(chain, installed) and not is_trusted(chain, _parse_chain(bundle))
 
 

@@ -34,11 +34,13 @@ class Socket(t.NamedTuple):
     is_open: bool
 
 
-def pids() -> list[int]:
+def all_pids() -> list[int]:
     return sorted(map(int, filter(str.isdecimal, os.listdir("/proc"))))
 
 
-def watch(addresses: t.Iterable[str], seconds: float, on_connection: t.Callable[[int], None]) -> dict[int, set[str]]:
+def watch_connections(
+    addresses: t.Iterable[str], seconds: float, on_connection: t.Callable[[int], None]
+) -> dict[int, set[str]]:
     """Watches the host's connections to the members' `addresses`, and calls `on_connection` at once with each PID.
 
     Returns the addresses of the connections that lasted throughout, by PID. Watches for `seconds`, unless the host has
@@ -87,7 +89,7 @@ def _resolve(addresses: t.Iterable[str]) -> dict[str, str]:
 def _net_directories() -> list[str]:
     """Returns one /proc/PID/net directory for each network namespace of the host."""
     by_namespace = {os.readlink("/proc/self/ns/net"): "/proc/self/net"}
-    for pid in pids():
+    for pid in all_pids():
         with contextlib.suppress(OSError):
             by_namespace.setdefault(_network_namespace(pid), f"/proc/{pid}/net")
     return list(by_namespace.values())
@@ -116,7 +118,7 @@ def _find_owners(sockets: t.AbstractSet[Socket]) -> dict[Socket, list[int]]:
         return {}
     files_by_pid: dict[int, set[str]] = {}
     uid_by_unreadable_pid: dict[int, int] = {}
-    for pid in pids():
+    for pid in all_pids():
         with contextlib.suppress(FileNotFoundError):
             try:
                 files_by_pid[pid] = open_files(pid)

@@ -15,11 +15,11 @@ from dataclasses import dataclass
 from ..._client.errors import PREFLIGHT_FAILED, RESTART_FAILED, EtcdError
 from ..._core.config.client_config import manifest_problem, with_flags
 from ..host.atomic import remove
-from ..host.file_facts import text_of
+from ..host.file_facts import read_text_if_exists
 from ..host.host_files import Access, Difference, Directory, File, ensure_files
 from ..host.programs import Runner
 from ..host.user_command import run_user_command
-from ..service.dependencies import sparing_etcd
+from ..service.dependencies import without_starting_etcd
 from ..service.static_pod import StaticPod
 
 # Exists from before the first file changes until the client has been reloaded.
@@ -69,7 +69,7 @@ class Delivery:
         self.differences = ensure_files(self._directories, self._files, check=True)
         if self._manifest != self._new_manifest:
             self.differences += (_manifest_difference(client.manifest, self._manifest, self._new_manifest),)
-        marker = text_of(self._reload_marker)
+        marker = read_text_if_exists(self._reload_marker)
         is_new = bool(self._files) and not any(os.path.lexists(file.path) for file in self._files)
         self._is_first_delivery = is_new and not self._manifest
         self._was_reload_optional = marker == _OPTIONAL and not self._manifest
@@ -120,7 +120,7 @@ class Delivery:
     def _reload(self, seconds: float) -> str | None:
         """Runs the client's reload command, or restarts its static pod. Returns why the command failed, or None."""
         if not self._manifest:
-            return run_user_command(sparing_etcd(self._run, self._client.reload_command), seconds, _IF_SLOW)
+            return run_user_command(without_starting_etcd(self._run, self._client.reload_command), seconds, _IF_SLOW)
         pod = StaticPod(self._client.manifest)
         if self._manifest == self._new_manifest:
             pod.restart(seconds)
@@ -196,7 +196,7 @@ def _manifests(client: Client) -> tuple[str, str]:
     """Returns the current and the desired text of a client's pod manifest; both empty until the pod is installed."""
     current = ""
     if client.manifest:
-        current = text_of(client.manifest) or ""
+        current = read_text_if_exists(client.manifest) or ""
     problem = manifest_problem(current, client.flags) if current else ""
     if problem:
         raise EtcdError(PREFLIGHT_FAILED, f"{client.manifest} {problem}", next_step="Add it to the manifest.")

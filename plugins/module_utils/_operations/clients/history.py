@@ -18,7 +18,7 @@ import time
 from ..._core.config.client_config import CA_FILE
 from ..._core.config.client_processes import Versions, endpoints_file, endpoints_in, with_version
 from ..host.atomic import replace_file
-from ..host.file_facts import text_of
+from ..host.file_facts import read_text_if_exists
 
 DIRECTORY = "/run/quorum-etcd-clients"
 
@@ -34,12 +34,14 @@ class History:
         self.endpoints: Versions = []
         self.bundles: Versions = []
         with contextlib.suppress(OSError, ValueError):
-            self.endpoints, self.bundles = json.loads(text_of(self._path) or "")
+            self.endpoints, self.bundles = json.loads(read_text_if_exists(self._path) or "")
         settings_path = f"{directory}/{endpoints_file(kind)}"
         bundle_path = f"{directory}/{CA_FILE}"
-        self.installed = endpoints_in(text_of(settings_path) or "")
+        self.installed = endpoints_in(read_text_if_exists(settings_path) or "")
         self.endpoints = with_version(self.endpoints, self.installed, _mtime_since_boot(settings_path))
-        self.bundles = with_version(self.bundles, _digest(text_of(bundle_path) or ""), _mtime_since_boot(bundle_path))
+        self.bundles = with_version(
+            self.bundles, _digest(read_text_if_exists(bundle_path) or ""), _mtime_since_boot(bundle_path)
+        )
 
     def save(self) -> None:
         """Writes the history to /run, or does nothing if permission is denied."""

@@ -13,7 +13,7 @@ from dataclasses import replace
 
 from ..._core.config.client_processes import Process
 from ..host.proc import command_line, environment, proc_text
-from .connections import pids, watch
+from .connections import all_pids, watch_connections
 
 # Fields of /proc/PID/stat, counted from the one after the name (proc_pid_stat(5)).
 _PARENT = 1
@@ -34,8 +34,8 @@ def running_processes(addresses: t.Iterable[str], seconds: float) -> list[Proces
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
                 processes[pid] = _read_process(pid, has_connected)
 
-    addresses_by_pid = watch(addresses, seconds, add)
-    for pid in pids():
+    addresses_by_pid = watch_connections(addresses, seconds, add)
+    for pid in all_pids():
         add(pid, has_connected=False)
     return [
         replace(process, connected=tuple(addresses_by_pid.get(pid, ())))

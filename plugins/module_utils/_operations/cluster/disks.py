@@ -37,12 +37,12 @@ def with_slow_disks(pool: EndpointPool, cluster: Cluster) -> Cluster:
         candidates += pool.timed_out
     readings.update(_read_metrics(pool, [url for url in candidates if url not in readings]))
     member_readings = {url: reading for url, reading in readings.items() if cluster.member(reading.member_id)}
-    slow_disks = _find_slow_disks(pool, member_readings, pool.voter_of(cluster), disks.has_symptom(cluster))
+    slow_disks = _find_slow_disks(pool, member_readings, pool.voter_endpoint(cluster), disks.has_symptom(cluster))
     by_member = {disk.member_id: disk for disk in slow_disks.values()}
     return replace(cluster, slow_disks=tuple(by_member.values()))
 
 
-def explained_login(pool: EndpointPool, refused: Refused) -> Refused:
+def explain_login_refusal(pool: EndpointPool, refused: Refused) -> Refused:
     """Returns the refusal of a login, with a slow disk as its cause if that is why no member has issued a token."""
     readings = _read_metrics(pool, [health.url for health in refused.healths])
     running = {url: reading for url, reading in readings.items() if reading.member_id}
@@ -50,7 +50,7 @@ def explained_login(pool: EndpointPool, refused: Refused) -> Refused:
     if quorum is None or len(running) < quorum.size:
         return refused
     slow_disks = _find_slow_disks(pool, running, pool.at(min(running)), has_symptom=True)
-    refusal = disks.blaming(refused.refusal, slow_disks) or refused.refusal
+    refusal = disks.with_stalling_disks(refused.refusal, slow_disks) or refused.refusal
     stalling = tuple(disk for disk in slow_disks.values() if disk.is_stalling)
     return Refused(refusal, refused.healths, stalling_disks=stalling)
 
@@ -69,7 +69,7 @@ def _find_slow_disks(
     while pending:
         pool.clock.sleep(_POLL_SECONDS)
         for url, reading in _read_metrics(pool, pending).items():
-            watches[url] = watches[url].updated(reading)
+            watches[url] = watches[url].with_reading(reading)
         seconds = pool.clock.monotonic() - began
         pending = [url for url in pending if watches[url].needs_reading(seconds, has_symptom)]
         if pending and voter is not None and caused_syncs < _MAX_CAUSED_SYNCS:

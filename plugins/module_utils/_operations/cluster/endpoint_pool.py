@@ -63,7 +63,7 @@ class EndpointPool:
         return {member_id: url for url, member_id in self.found.items()}
 
     @property
-    def known(self) -> tuple[str, ...]:
+    def known_urls(self) -> tuple[str, ...]:
         """The URLs to query: the configured and the discovered endpoints, except those of removed members."""
         # The discovered URLs matter because this run may have removed every configured endpoint.
         return tuple(url for url in dict.fromkeys((*self.given, *self.found)) if url not in self._removed)
@@ -88,7 +88,7 @@ class EndpointPool:
         url = self.url_of.get(member_id)
         return self.at(url) if url else None
 
-    def voter_of(self, cluster: Cluster) -> Endpoint | None:
+    def voter_endpoint(self, cluster: Cluster) -> Endpoint | None:
         """Returns the endpoint of a voting member that has responded, preferably the leader; None if there is none."""
         leader_first = sorted(cluster.voters, key=lambda voter: voter.member_id != cluster.leader_id)
         for voter in leader_first:

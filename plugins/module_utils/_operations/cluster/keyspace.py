@@ -62,7 +62,7 @@ class KeyspaceComparison:
         return not self.failures and len(ranges) <= 1
 
     @property
-    def broken(self) -> dict[int, str]:
+    def possible_crashes(self) -> dict[int, str]:
         """The error messages of the members that may have crashed while hashing their keyspace, by member ID."""
         return {member_id: error.message for member_id, error in self.failures.items() if error.code not in _REJECTED}
 

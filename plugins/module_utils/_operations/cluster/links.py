@@ -43,7 +43,7 @@ def with_links(pool: EndpointPool, cluster: Cluster, member_ids: tuple[int, ...]
         peer_urls=frozenset(url for member in cluster.members for url in member.peer_urls),
         late=frozenset(queried_ids).difference(metrics_by_member),
     )
-    pool.readings = link_evidence.extended(pool.readings, reading)
+    pool.readings = link_evidence.with_reading(pool.readings, reading)
     links = link_evidence.links_between(cluster, pool.readings, member_ids)
     cluster = replace(cluster, links=links)
     return replace(

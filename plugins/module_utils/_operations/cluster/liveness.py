@@ -117,7 +117,7 @@ def with_live_learner(pool: EndpointPool, cluster: Cluster, learner: Member, che
     On an idle cluster, a partitioned learner appears to be in sync. Listing the alarms creates a raft entry without
     changing the keyspace (etcd server/etcdserver/v3_server.go Alarm), and a live learner reaches its index.
     """
-    leader = pool.voter_of(cluster)
+    leader = pool.voter_endpoint(cluster)
     endpoint = pool.member(learner.member_id)
     if leader is None or endpoint is None:
         return cluster

@@ -133,7 +133,7 @@ def _observe_once(pool: EndpointPool) -> Cluster:
 
 def _query_cluster(pool: EndpointPool, query: StatusQuery) -> Cluster:
     """Reads the status of the known endpoints, the member list, and the status of the other listed members."""
-    for url in pool.known:
+    for url in pool.known_urls:
         query.send(url)
     reader = _MemberListReader(pool, query)
     while query.next_response() is not None:

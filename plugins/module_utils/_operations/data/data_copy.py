@@ -11,7 +11,7 @@ import typing as t
 from ..._core.records.disposal import Digests
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_pages import DamagedPage
-from ..._formats.bbolt.key_digests import Changing, key_digests
+from ..._formats.bbolt.key_digests import DatabaseKeepsChanging, key_digests
 from .database_file import database_path, read_database
 from .raft_files import Unreadable, read_raft
 
@@ -34,7 +34,7 @@ def digest_data(data_dir: str, compacted: int, revisions: t.Sequence[int]) -> Di
             digests = key_digests(lambda position, size: os.pread(file.fileno(), size, position), compacted, available)
     except (FileNotFoundError, InvalidDatabase, DamagedPage) as error:
         return {"digests": {}, "damage": f"{database_path(data_dir)}: {getattr(error, 'strerror', error)}"}
-    except (OSError, Changing):
+    except (OSError, DatabaseKeepsChanging):
         digests = {}
     after = read_database(data_dir)
     if after is None or after.compacted_revision is None or after.compacted_revision > compacted:

@@ -102,7 +102,7 @@ def real_directories(data_dir: str, wal_dir: str) -> tuple[str, str]:
     return member, wal
 
 
-def set_aside(data_dir: str, wal_dir: str) -> list[str]:
+def set_aside_directories(data_dir: str, wal_dir: str) -> list[str]:
     """Returns the directories in which restores have kept the previous data."""
     kept = []
     for directory in real_directories(data_dir, wal_dir):

@@ -19,7 +19,7 @@ from ..._core.state.model import Member
 from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
 from ..._formats.bbolt.database_content import DatabaseContent
 from ..._formats.bbolt.database_pages import DamagedPage
-from ..._formats.raft.stored_members import InvalidMember, Members, StoredMember, applied, members_in_v2
+from ..._formats.raft.stored_members import InvalidMember, Members, StoredMember, apply_member_changes, members_in_v2
 from .data_dir import inspect_data_dir
 from .database_file import database_path, open_database, read_database, stable_content
 from .raft_files import Raft, Unreadable, read_raft
@@ -182,12 +182,12 @@ def _with_log(directory: DataDirectory, raft: Raft, content: DatabaseContent | N
         return _with_damage(directory, f"the members cannot be read: {error}")
     changes = [change for change in log.changes if change.index > start]
     commit = known_commit(log.commit, directory.consistent_index) or 0
-    committed_members = applied(initial_members, (change for change in changes if change.index <= commit))
+    committed_members = apply_member_changes(initial_members, (change for change in changes if change.index <= commit))
     return replace(
         directory,
         members=to_members(committed_members.present.values()),
         removed=tuple(sorted(committed_members.removed)),
-        members_at_last_index=to_members(applied(initial_members, changes).present.values()),
+        members_at_last_index=to_members(apply_member_changes(initial_members, changes).present.values()),
     )
 
 

@@ -17,7 +17,7 @@ from ..._core.state.hosts import RaftFiles
 from ..._formats.raft.committed import CommittedReader, Position
 from ..._formats.raft.continuation import MissingEntries
 from ..._formats.raft.raft_log import Damaged, LogReader, RaftLog, entry_span, read_wal, synced_beyond
-from ..._formats.raft.snapshot_file import SnapshotFile, named, read_snapshot
+from ..._formats.raft.snapshot_file import SnapshotFile, parse_snapshot_name, read_snapshot
 from ..._formats.raft.stored_members import ATTRIBUTES
 from ..._formats.raft.v2_store import InvalidV2Store, client_keys, custom_keys, is_custom, key_of, only_reads
 from ..._formats.wire_format import Malformed
@@ -133,7 +133,7 @@ def read_entries(data_dir: str, wal_dir: str, start: int, reader: LogReader) -> 
     return log.last_index or max(0, segments[-1].first_index - 1)
 
 
-def read_from(wal_dir: str, position: Position | None, reader: CommittedReader) -> None:
+def read_wal_from(wal_dir: str, position: Position | None, reader: CommittedReader) -> None:
     """Gives the reader the records from `position`, or else the segments with the entries after its start.
 
     Raises MissingEntries if the WAL no longer has them, and Damaged and OSError.
@@ -195,7 +195,7 @@ def read_span(data_dir: str, wal_dir: str) -> tuple[int, int] | None:
     return start, last
 
 
-def size_after(data_dir: str, wal_dir: str, index: int) -> int:
+def wal_size_after(data_dir: str, wal_dir: str, index: int) -> int:
     """Returns the size in bytes of the WAL segments with the entries after `index`. Raises OSError."""
     segments = _list_segments(wal_directory(data_dir, wal_dir))
     return sum(os.path.getsize(segment.path) for segment in _segments_from(segments, index + 1))
@@ -334,7 +334,7 @@ def _list_segments(wal_dir: str) -> list[_Segment]:
 
 def _snapshot_names(snap_dir: str) -> list[tuple[str, int, int]]:
     """Returns the name, term and index of each snapshot file, the newest first. Raises OSError."""
-    parsed_names = [(name, named(name)) for name in sorted(os.listdir(snap_dir), reverse=True)]
+    parsed_names = [(name, parse_snapshot_name(name)) for name in sorted(os.listdir(snap_dir), reverse=True)]
     return [(name, *term_and_index) for name, term_and_index in parsed_names if term_and_index]
 
 

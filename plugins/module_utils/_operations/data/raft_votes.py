@@ -12,7 +12,7 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ..._formats.raft.snapshot_file import named, read_snapshot
+from ..._formats.raft.snapshot_file import parse_snapshot_name, read_snapshot
 from ..._formats.wire_format import Malformed
 
 
@@ -48,7 +48,7 @@ def read_votes(data_dir: str, wal_dir: str, suspects: t.Sequence[int]) -> RaftVo
 def _snapshot_voters(directory: str) -> tuple[int, ...] | None:
     """Returns the voters in the newest snapshot; empty if there is none, and None if it is unreadable."""
     try:
-        names = list(filter(named, os.listdir(directory)))
+        names = list(filter(parse_snapshot_name, os.listdir(directory)))
         if not names:
             return ()
         with open(os.path.join(directory, max(names)), "rb") as file:

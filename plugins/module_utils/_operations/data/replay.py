@@ -15,8 +15,8 @@ from ..._core.state.data_directory import DataDirectory, Replay
 from ..._formats.bbolt.database_content import DatabaseContent
 from ..._formats.raft.continuation import Continuation, EntryReader, written_keys
 from ..._formats.raft.raft_log import RaftLog
-from ..._formats.raft.snapshot_file import named
-from ..._formats.raft.stored_members import Members, applied
+from ..._formats.raft.snapshot_file import parse_snapshot_name
+from ..._formats.raft.stored_members import Members, apply_member_changes
 from ..._formats.wire_format import Malformed
 from .database_file import database_path, read_database
 from .offline import inspect_database, read_data_directory, to_members
@@ -55,7 +55,7 @@ class _Attempt(t.NamedTuple):
     def members_at(self, index: int) -> Members:
         """Returns the members after the WAL's membership changes up to this entry."""
         changes = (change for change in self.log.changes if self.base.last_index < change.index <= index)
-        return applied(self.base.members, changes)
+        return apply_member_changes(self.base.members, changes)
 
 
 def read_with_replay(data_dir: str, wal_dir: str, counts_keys: bool, always: bool = False) -> DataDirectory:
@@ -142,7 +142,7 @@ def _why_wal_is_short(data_dir: str, directory: DataDirectory, wal_end: int, rea
     # A WAL that has lost its last segments is valid, but other files may show that there were more entries.
     snapshot_indexes = []
     if directory.damaged:
-        snapshots = filter(None, map(named, _snap_names(data_dir)))
+        snapshots = filter(None, map(parse_snapshot_name, _snap_names(data_dir)))
         snapshot_indexes = [index for _term, index in snapshots]
     committed = max(reader.result().commit, directory.known_commit or 0, *snapshot_indexes)
     _last_term, last_index = reader.end(is_whole=True)

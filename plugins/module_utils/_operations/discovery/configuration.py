@@ -67,7 +67,7 @@ def _unit_names(name: str) -> list[str]:
     return [os.path.basename(link) for link in glob.glob(f"{_UNIT_DIRS[0]}/*.wants/{name.replace('@', '@*')}")]
 
 
-def manifests() -> dict[str, str]:
+def find_manifests() -> dict[str, str]:
     """Returns the current file of each static pod manifest, keyed by the path that it has while its pod runs.
 
     The two differ while a manifest is parked under a hidden name to stop its pod.

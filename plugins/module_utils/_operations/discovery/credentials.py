@@ -17,7 +17,7 @@ from ..._core.tls.renewal import SECONDS_PER_DAY
 from ..._core.tls.trust import is_trusted
 from ..._formats.pki.pem import certificate_texts
 from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificates
-from ..host.file_facts import is_usable, signed
+from ..host.file_facts import is_usable_key_pair, to_signed
 from .host_files import read_text
 
 Pair = t.Tuple[str, str]
@@ -130,15 +130,15 @@ def expired_files(instance: Instance, client: t.Mapping[str, str]) -> list[dict[
 
 def _cas_in_use(bundle: str, leaves: t.Iterable[str]) -> list[Certificate]:
     """Returns the CAs in a bundle file that verify any of the certificate files `leaves`, and so omits retired CAs."""
-    chains = [tuple(map(signed, certificates)) for certificates in map(_certificates_in, leaves) if certificates]
-    return [ca for ca in _certificates_in(bundle) if any(is_trusted(chain, [signed(ca)]) for chain in chains)]
+    chains = [tuple(map(to_signed, certificates)) for certificates in map(_certificates_in, leaves) if certificates]
+    return [ca for ca in _certificates_in(bundle) if any(is_trusted(chain, [to_signed(ca)]) for chain in chains)]
 
 
 def _signer_name(certificate: Certificate, bundles: t.Mapping[str, str]) -> str:
     """Returns the key in `bundles` of the file whose first CA has signed the certificate; empty if there is none."""
     for name, path in bundles.items():
         cas = _certificates_in(path)
-        if cas and signed(certificate).is_signed_by(signed(cas[0])):
+        if cas and to_signed(certificate).is_signed_by(to_signed(cas[0])):
             return name
     return ""
 
@@ -173,7 +173,7 @@ def describe_ca(settings: t.Mapping[str, str], prefix: str) -> dict[str, t.Any]:
     """
     path = settings.get(f"{prefix}trusted-ca-file", "")
     served = settings.get(f"{prefix}cert-file", "")
-    keys = (key for key in key_paths(path) if os.path.isfile(key) and is_usable(path, key, now=0))
+    keys = (key for key in key_paths(path) if os.path.isfile(key) and is_usable_key_pair(path, key, now=0))
     served_chain = _certificates_in(served)
     return {
         "path": path,
@@ -216,18 +216,18 @@ def _is_accepted(pair: Pair, ca: str) -> bool:
         return False
     usages = _certificates_in(certificate)[0].usages
     allows_client_auth = usages is None or bool(usages & {CLIENT_AUTH, ANY_USAGE})
-    return allows_client_auth and is_usable(certificate, key, time.time())
+    return allows_client_auth and is_usable_key_pair(certificate, key, time.time())
 
 
 def _is_signed(certificate_file: str, ca_file: str, first_only: bool = False) -> bool:
     """Returns whether a certificate's chain leads to a CA in `ca_file` or, with `first_only`, to its first CA."""
-    chain = tuple(map(signed, _certificates_in(certificate_file)))
+    chain = tuple(map(to_signed, _certificates_in(certificate_file)))
     if not chain:
         return False
     cas = _certificates_in(ca_file)
     if first_only:
         cas = cas[:1]
-    return is_trusted(chain, map(signed, cas))
+    return is_trusted(chain, map(to_signed, cas))
 
 
 def _certificates_in(path: str) -> t.Sequence[Certificate]:

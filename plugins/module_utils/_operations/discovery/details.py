@@ -12,7 +12,7 @@ import pwd
 import re
 import typing as t
 
-from ..._core.config.flags import known_to, supported_version
+from ..._core.config.flags import names_known_to, supported_version
 from ..._core.config.sources import CONFIG_FILE
 from ..._core.discovery.contents import Contents, contents_of, drop_in_directives
 from ..._core.discovery.files import Files
@@ -27,7 +27,7 @@ from ..data.database_file import read_database
 from ..host.local_address import is_local
 from ..host.programs import Runner, binary_version
 from ..service.static_pod import kubelet_runs
-from .configuration import manifests
+from .configuration import find_manifests
 from .credentials import client_files, describe_ca, expired_files, has_stale_ca
 from .host_files import read_text
 from .schedule import job_variables
@@ -37,7 +37,7 @@ Data = t.Dict[str, t.Any]
 _ELF_MAGIC = "\x7fELF"
 
 
-def describe(
+def describe_foreign_instance(
     instance: Instance, preferred_dir: str, credentials: t.Mapping[str, str], run: Runner, files: Files
 ) -> Data:
     """Returns the settings, credentials, files and unit details of an etcd that the role does not manage.
@@ -64,7 +64,7 @@ def describe(
     # A wrapper script might start the member when it is asked for its version.
     binary = _elf_binary(instance)
     version = supported_version(binary_version(run, binary)) if binary else None
-    known_flags = known_to(version)
+    known_flags = names_known_to(version)
     unit = instance.unit or Unit("")
     contents = Contents()
     if instance.unit and not instance.problem:
@@ -119,7 +119,7 @@ def _password_file(settings: t.Mapping[str, str]) -> str:
 
 def _api_server_manifests(client_urls: t.Sequence[str]) -> list[str]:
     """Returns the manifest paths of this host's Kubernetes API servers that use the etcd at these URLs."""
-    return [path for path, file in manifests().items() if is_api_server_of(read_text(file), client_urls)]
+    return [path for path, file in find_manifests().items() if is_api_server_of(read_text(file), client_urls)]
 
 
 def _unit_files(unit: Unit, files: Files) -> list[str]:

@@ -16,7 +16,7 @@ from ..._core.discovery.pods import may_run_etcd
 from ..data.data_dir import is_in_use
 from ..host.proc import control_group
 from ..host.programs import Runner
-from .configuration import etcd_units, manifests
+from .configuration import etcd_units, find_manifests
 from .host_files import read_text
 from .processes import all_processes, etcd_processes, has_exited, with_container
 
@@ -50,7 +50,7 @@ def observe_host(run: Runner, files: Files, service: str) -> Host:
         # A process that has exited meanwhile is unknown to systemd and to its engine, and would seem to have no unit.
         processes=[server for server in servers if not has_exited(server.pid)],
         units=units,
-        manifests={path: file for path, file in manifests().items() if may_run_etcd(read_text(file))},
+        manifests={path: file for path, file in find_manifests().items() if may_run_etcd(read_text(file))},
         embedded={
             name: is_in_use(distribution.data_dir)
             for name, distribution in DISTRIBUTIONS.items()

@@ -12,28 +12,28 @@ import typing as t
 
 from ..._core.config.sources import CONFIG_FILE, process_settings
 from ..._core.discovery.containers import ENGINES, Container, is_engine
-from ..._core.discovery.evidence import Neighbor, Process
+from ..._core.discovery.evidence import HostProcess, Process
 from ..._core.discovery.launch import is_server
 from ..host.etcd_process import launch_of, open_data_dir
-from ..host.proc import command_line, control_group, former_path, link_target, pids_of, proc_text, read_proc
+from ..host.proc import command_line, control_group, former_path, link_target, pids_matching, proc_text, read_proc
 from ..host.programs import Runner
 from ..host.throwaway import UNREACHABLE_URL
 
 _ENGINE_SECONDS = "10"
 
 
-def all_processes() -> list[Neighbor]:
+def all_processes() -> list[HostProcess]:
     """Returns the host's processes, except kernel threads and those that exit meanwhile."""
     processes = []
     for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
         with contextlib.suppress(OSError):
             command = tuple(command_line(pid))
             if command:
-                processes.append(Neighbor(pid, control_group(pid), command))
+                processes.append(HostProcess(pid, control_group(pid), command))
     return processes
 
 
-def etcd_processes(processes: t.Iterable[Neighbor]) -> list[Process]:
+def etcd_processes(processes: t.Iterable[HostProcess]) -> list[Process]:
     """Returns the details of the etcd servers among the processes, except those that exit meanwhile."""
     servers = []
     for process in processes:
@@ -80,7 +80,7 @@ def with_container(process: Process, programs: t.Iterable[str], run: Runner) -> 
 
 def database_holder(data_dir: str) -> int:
     """Returns the PID of the etcd process that has the data directory's database open, or 0 if none has."""
-    for pid in pids_of(is_server):
+    for pid in pids_matching(is_server):
         with contextlib.suppress(OSError):
             if _has_open(pid, os.stat(os.path.join(data_dir, "member", "snap", "db"))):
                 return pid
@@ -98,7 +98,7 @@ def _has_open(pid: int, file: os.stat_result) -> bool:
     return read_proc(pid, search)
 
 
-def _read_etcd_process(process: Neighbor) -> Process:
+def _read_etcd_process(process: HostProcess) -> Process:
     """Reads an etcd process's user, binary, arguments and environment from /proc. Raises OSError.
 
     The data directory is set only if the process uses a configuration file.

@@ -26,12 +26,12 @@ def binary_fault(service: Service, failing_program: str) -> BinaryFault | None:
     `failing_program` is a path that has just failed to print its version. The file alone is no proof: a unit can have
     its own mounts, and the kernel can emulate another architecture.
     """
-    exec_start = re.match(r"\{ path=(/.*?) ; argv", service.shown("ExecStart"))
+    exec_start = re.match(r"\{ path=(/.*?) ; argv", service.property_value("ExecStart"))
     if not exec_start:
         return None
     path = exec_start[1]
     kind, detail = _fault_of(path, service)
-    has_failed = service.shown("ExecMainStatus") == _EXEC_FAILED
+    has_failed = service.property_value("ExecMainStatus") == _EXEC_FAILED
     # The kernel executes a truncated binary, which then crashes.
     if has_failed or kind == faults.TRUNCATED or (path == failing_program and kind != faults.DENIED):
         return {"path": path, "kind": kind, "detail": detail}
@@ -93,7 +93,7 @@ def _mount_point(path: str) -> str:
 
 def _may_execute(file_stat: os.stat_result, service: Service) -> bool:
     """Returns whether a file's mode lets the unit's user execute it. For root or an unknown user, any x bit does."""
-    user = service.shown("User") or "0"
+    user = service.property_value("User") or "0"
     try:
         account = pwd.getpwuid(int(user)) if user.isdecimal() else pwd.getpwnam(user)
     except KeyError:

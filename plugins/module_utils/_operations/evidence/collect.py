@@ -78,8 +78,8 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         latest = latest_run.of_stopped(run, request, service, written_at)
 
     reason = latest.failure.reason
-    exit_kind = exits.exit_of(reason)
-    user = service.shown("User")
+    exit_kind = exits.classify_exit(reason)
+    user = service.property_value("User")
     is_unexplained = exit_kind is exits.UNKNOWN and bool(reason or not is_running)
     reads_data = (is_unexplained or exit_kind in exits.OF_DATA) and has_wal(wal_directory(data_dir, wal_dir))
     # An earlier failure is no cause, but its damage may still be in the files.
@@ -118,7 +118,7 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         "complaints": [line[:_LINE_LENGTH] for line in latest.complaints[-_MAX_COMPLAINTS:]],
         "crashes": logs.crashes(run, request["unit"]),
         "damage": list(directory.damaged) if directory else [],
-        "inaccessible": files.inaccessible(user, data_dir, wal_dir) if reads_owners else [],
+        "inaccessible": files.unwritable_directories(user, data_dir, wal_dir) if reads_owners else [],
         "binary_fault": None if latest.is_settled else binary.binary_fault(service, subject.failing_program),
         "user": user,
         "members": list(map(_member_data, members)),

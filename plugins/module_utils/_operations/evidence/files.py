@@ -18,7 +18,7 @@ from ..._core.records.evidence import CertificateFile
 from ..._formats.pki.x509 import InvalidCertificate, read_certificates
 from ..data.data_dir import wal_directory
 from ..data.database_file import database_path
-from ..host.file_facts import pair_problem, read_bytes
+from ..host.file_facts import key_pair_problem, read_bytes
 from .logs import time_text
 
 
@@ -55,7 +55,7 @@ def _describe_certificate(path: str, key: str) -> CertificateFile:
         "not_before": time_text(certificate.not_before),
         "not_after": time_text(certificate.not_after),
         "expires_at": certificate.not_after,
-        "problem": pair_problem(path, key),
+        "problem": key_pair_problem(path, key),
     }
 
 
@@ -89,7 +89,7 @@ def last_write(data_dir: str, wal_dir: str) -> float:
     return max(written for written in times if written <= time.time())
 
 
-def inaccessible(user: str, data_dir: str, wal_dir: str) -> list[str]:
+def unwritable_directories(user: str, data_dir: str, wal_dir: str) -> list[str]:
     """Returns those of the WAL and data directories that hold something that etcd opens, but `user` may not write.
 
     The result is empty if the user is unknown or a file cannot be examined.

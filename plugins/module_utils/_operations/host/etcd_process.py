@@ -13,7 +13,7 @@ from ..._core.config.sources import Settings
 from ..._core.discovery.evidence import service_of
 from ..._core.discovery.launch import Launch, is_server, settings_without_file
 from ..._core.discovery.mounts import host_directories
-from .proc import command_line, control_group, environment, former_path, open_files, pids_of, proc_text
+from .proc import command_line, control_group, environment, former_path, open_files, pids_matching, proc_text
 
 _DATABASE = re.compile(r"(.*)/member/snap/db( [(]deleted[)])?")
 
@@ -55,14 +55,14 @@ def _etcd_pid_in_service(main_pid: int) -> int:
     if is_server(command_line(main_pid)) or open_data_dir(main_pid):
         return main_pid
     # The main process may be a script, whose own arguments and variables may not be those of etcd.
-    servers = with_servers(main_pid)[1:]
+    servers = main_and_etcd_pids(main_pid)[1:]
     return servers[0] if len(servers) == 1 else 0
 
 
-def with_servers(main_pid: int) -> list[int]:
+def main_and_etcd_pids(main_pid: int) -> list[int]:
     """Returns the PID of a service's main process, which may be a script, and then those of its etcd processes."""
     pids = [main_pid]
-    for pid in pids_of(is_server):
+    for pid in pids_matching(is_server):
         with contextlib.suppress(OSError):
             group = control_group(main_pid)
             if service_of(group) and control_group(pid) == group:

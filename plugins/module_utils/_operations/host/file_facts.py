@@ -8,10 +8,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ..._client.net.tls_loading import load_identity
-from ..._core.tls.expiry import Expiring, days_left
+from ..._core.tls.expiry import ExpiringCertificate, days_left
 from ..._core.tls.renewal import IssuedCertificate, Requirement, reason_to_renew, reason_to_replace
-from ..._core.tls.trust import Signed
-from ..._formats.pki.tls_files import CERTIFICATE, KEY, contents, format_problem
+from ..._core.tls.trust import CertificateIdentity
+from ..._formats.pki.tls_files import CERTIFICATE, KEY, format_problem, required_blocks
 from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificate, read_certificates
 from .digest import file_digest
 
@@ -46,7 +46,7 @@ def read_bytes(path: str) -> bytes:
         return file.read()
 
 
-def text_of(path: str) -> str | None:
+def read_text_if_exists(path: str) -> str | None:
     """Returns the file's text without invalid UTF-8, or None if it does not exist."""
     try:
         with open(path, encoding="utf-8", errors="ignore", newline="") as file:
@@ -55,9 +55,9 @@ def text_of(path: str) -> str | None:
         return None
 
 
-def signed(certificate: Certificate) -> Signed:
+def to_signed(certificate: Certificate) -> CertificateIdentity:
     """Returns the fields of a certificate that identify it and its issuer, for the checks of trust."""
-    return Signed(
+    return CertificateIdentity(
         certificate.subject,
         certificate.issuer,
         certificate.key_identifier,
@@ -69,12 +69,12 @@ def signed(certificate: Certificate) -> Signed:
     )
 
 
-def issued(certificate: Certificate) -> IssuedCertificate:
+def to_issued(certificate: Certificate) -> IssuedCertificate:
     """Returns the fields of a certificate that the checks of validity and renewal read."""
     return IssuedCertificate(
         not_after=certificate.not_after,
         names=certificate.names,
-        signed=signed(certificate),
+        signed=to_signed(certificate),
         not_before=certificate.not_before,
         usages=certificate.usages,
         is_ca=certificate.is_ca,
@@ -83,37 +83,40 @@ def issued(certificate: Certificate) -> IssuedCertificate:
     )
 
 
-def expiring(name: str, path: str, within_days: float, now: float) -> list[Expiring]:
+def expiring_in_file(name: str, path: str, within_days: float, now: float) -> list[ExpiringCertificate]:
     """Returns the file's certificates that expire within `within_days` of `now`; empty if it is missing or invalid.
 
     `name` labels the results with the host or member that has the file.
     """
     file_name = path.rpartition("/")[2]
     try:
-        certificates = [issued(certificate) for certificate in read_certificates((text_of(path) or "").encode("utf-8"))]
+        certificates = [
+            to_issued(certificate)
+            for certificate in read_certificates((read_text_if_exists(path) or "").encode("utf-8"))
+        ]
     except InvalidCertificate:
         return []
     return [
-        Expiring(name, file_name, days_left(certificate, now), certificate.is_ca, certificate.common_name)
+        ExpiringCertificate(name, file_name, days_left(certificate, now), certificate.is_ca, certificate.common_name)
         for certificate in certificates
         if days_left(certificate, now) < within_days
     ]
 
 
-def is_usable(path: str, key: str, now: float) -> bool:
+def is_usable_key_pair(path: str, key: str, now: float) -> bool:
     """Returns whether the certificate is unexpired at `now` and etcd can load it with its key."""
     try:
         with open(path, "rb") as file:
             certificate = read_certificate(file.read())
     except (OSError, InvalidCertificate):
         return False
-    return certificate.not_after > now and not pair_problem(path, key)
+    return certificate.not_after > now and not key_pair_problem(path, key)
 
 
-def certificate_due(path: str, wanted: CertificateSpec, now: float) -> str:
+def why_certificate_is_due(path: str, wanted: CertificateSpec, now: float) -> str:
     """Returns why the certificate must be issued or replaced at `now`; empty if it meets the requirements."""
     if wanted.given:
-        return reason_to_replace(text_of(path) == wanted.given, checksum(wanted.key) == wanted.given_key)
+        return reason_to_replace(read_text_if_exists(path) == wanted.given, checksum(wanted.key) == wanted.given_key)
     try:
         with open(path, "rb") as file:
             certificate = read_certificate(file.read())
@@ -122,14 +125,14 @@ def certificate_due(path: str, wanted: CertificateSpec, now: float) -> str:
     except InvalidCertificate as problem:
         return str(problem)
     try:
-        ca = signed(read_certificate(wanted.ca.encode("utf-8"))) if wanted.ca else None
+        ca = to_signed(read_certificate(wanted.ca.encode("utf-8"))) if wanted.ca else None
     except InvalidCertificate as problem:
         return f"the signing CA cannot be read: {problem}"
     required = Requirement(wanted.names, wanted.renew_before_days, ca, wanted.key_type)
-    return reason_to_renew(issued(certificate), required, now) or pair_problem(path, wanted.key)
+    return reason_to_renew(to_issued(certificate), required, now) or key_pair_problem(path, wanted.key)
 
 
-def pair_problem(path: str, key: str) -> str:
+def key_pair_problem(path: str, key: str) -> str:
     """Returns why etcd cannot load a certificate file with a key file; empty if it can, or if `key` is empty.
 
     For example, a run may have been killed between the replacement of the two files.
@@ -145,7 +148,7 @@ def pair_problem(path: str, key: str) -> str:
             problem = format_problem(data, kind)
             if problem:
                 return f"{file} {problem}"
-            blocks += contents(data, kind)
+            blocks += required_blocks(data, kind)
         load_identity(ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), blocks)
     except (OSError, ValueError):
         return f"{key} is not its key"

@@ -44,7 +44,7 @@ def read_history(record_file: str, unit_file: str, data_dir: str, wal_dir: str) 
     }
 
 
-def completed(record: Fields, data_dir: str, wal_dir: str) -> str:
+def encode_history(record: Fields, data_dir: str, wal_dir: str) -> str:
     """Returns the text of a history file, with the cluster ID taken from the host's data; empty if there is no data."""
     cluster_id = inspect_data_dir(data_dir, wal_dir).cluster_id
     replaced_ids = [old_id for old_id in record["replaced_ids"] if old_id != hex_id(cluster_id)]

@@ -11,7 +11,7 @@ import time
 import typing as t
 
 from ..._core.archive.health import is_behind
-from ..._core.backup.backups import HostBackups, backup_seconds, from_status
+from ..._core.backup.backups import HostBackups, backup_seconds, backups_from_status
 from ..._core.service.jobs import TIMER_STAMP
 from ..cluster.exceptions import Refused
 from ..data.database_file import raft_index_of
@@ -77,7 +77,8 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIM
         "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
         "enabled": timer.is_enabled,
         # A run may have been interrupted between the correction of the file and its reload.
-        "starts_member": "\nBindsTo=" in read_text(timer_file) or (timer.needs_reload and bool(timer.shown("BindsTo"))),
+        "starts_member": "\nBindsTo=" in read_text(timer_file)
+        or (timer.needs_reload and bool(timer.property_value("BindsTo"))),
         "late": time.time() > deadline,
         "working": has_result and not has_error,
         **last_run,
@@ -91,7 +92,7 @@ def controller_backups(directory: str, newest: Fields | None = None) -> list[Hos
     """
     if not (newest or (directory and os.path.exists(os.path.join(directory, LAST_RUN)))):
         return []
-    return [from_status("the controller", {**_last_run_or_error(directory), "newest": newest})]
+    return [backups_from_status("the controller", {**_last_run_or_error(directory), "newest": newest})]
 
 
 def _last_run_or_error(directory: str) -> dict[str, t.Any]:

@@ -65,7 +65,7 @@ def proc_text(pid: int, name: str) -> str:
         return file.read()
 
 
-def pids_of(accepts: t.Callable[[t.Sequence[str]], bool]) -> list[int]:
+def pids_matching(accepts: t.Callable[[t.Sequence[str]], bool]) -> list[int]:
     """Returns the PIDs of the processes for whose command line `accepts` returns true."""
     pids = []
     for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):

@@ -41,9 +41,9 @@ class Service:
     @property
     def is_masked(self) -> bool:
         """Whether the unit is masked, even before the reload that makes a mask take effect."""
-        return self.shown("LoadState") == "masked" or self.shown("UnitFileState").startswith("masked")
+        return self.property_value("LoadState") == "masked" or self.property_value("UnitFileState").startswith("masked")
 
-    def shown(self, name: str) -> str:
+    def property_value(self, name: str) -> str:
         """Returns a property as `systemctl show` prints it, with one line for each occurrence."""
         return "\n".join(line.partition("=")[2] for line in self.properties if line.startswith(f"{name}="))
 

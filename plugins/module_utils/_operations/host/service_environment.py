@@ -25,7 +25,7 @@ _FIRST_START_ONLY = frozenset(
 )
 
 
-def outdated(pid: int, wanted: t.Mapping[str, str]) -> list[str]:
+def settings_needing_restart(pid: int, wanted: t.Mapping[str, str]) -> list[str]:
     """Returns the names of the etcd variables that differ between a process and `wanted`, and so need a restart.
 
     The name `etcd` is added if the binary was replaced.

@@ -71,7 +71,7 @@ def log_path(directory: str) -> str:
 
 
 @contextlib.contextmanager
-def running(
+def run_throwaway(
     command: t.Sequence[str], directory: str, environment: t.Mapping[str, str], account: Account | None = None
 ) -> t.Iterator[Throwaway]:
     """Runs the command in `directory`, and kills it on exit. Raises NotStarted.

@@ -155,7 +155,7 @@ class Keyspace:
 
     def _endpoint(self) -> Endpoint:
         # With quorum, a voting member responds.
-        return t.cast("Endpoint", self._pool.voter_of(self.cluster))
+        return t.cast("Endpoint", self._pool.voter_endpoint(self.cluster))
 
     def _await_quorum(self) -> Cluster:
         return observe_changeable(self._pool, Waiter(self._pool.clock, self._wait_timeout, self._wait_timeout))

@@ -15,7 +15,7 @@ from ..._formats.raft.origin import StoredPut
 from ..data.database_file import open_database
 from ..restore.history_check import Ending, read_ending
 from .kubernetes import Managers, SourceReader
-from .spool import create
+from .spool import create_private_file
 
 
 class Outline(t.NamedTuple):
@@ -57,7 +57,7 @@ def save_outline(outline: Outline, path: str) -> None:
     """Writes a backup's summary to a new JSON file. Raises OSError."""
     fields = {**outline._asdict(), "keys": vars(outline.keys), "selected": vars(outline.selected)}
     # The file has a few values, so it is as private as the backup.
-    with create(path) as file:
+    with create_private_file(path) as file:
         file.write(json.dumps(fields, default=bytes.hex).encode())
 
 

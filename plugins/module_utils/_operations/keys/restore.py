@@ -15,7 +15,7 @@ from ..._core.keys.restore import Record, Tally
 from ..._core.records.keys import Outcomes
 from .keyspace import OVER_LIMIT, Keyspace
 from .kubernetes import PlanReview, may_have_owners
-from .spool import create, read_records, write_record
+from .spool import create_private_file, read_records, write_record
 
 
 def plan_writes(
@@ -28,7 +28,7 @@ def plan_writes(
     """
     tally = Tally()
     size = 0
-    with open(selected, "rb") as source, create(dest) as plan:
+    with open(selected, "rb") as source, create_private_file(dest) as plan:
         for batch in keyspace.batches(read_records(source)):
             for record, live in zip(batch, keyspace.compare(batch)):
                 is_lease_gone = not live.has_same_value and keyspace.is_lease_gone(record.lease)

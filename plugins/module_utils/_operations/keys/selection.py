@@ -21,7 +21,7 @@ from ..cluster.exceptions import Refused
 from ..data.database_file import open_database
 from ..restore.writer import WAL_SEGMENT_BYTES
 from .kubernetes import Managers, SourceReader, metadata_of
-from .spool import Sorter, create, write_record
+from .spool import Sorter, create_private_file, write_record
 
 _SPACE_CHECK_BYTES = 8 * 1024 * 1024
 
@@ -56,7 +56,7 @@ def select_keys(database: str, patterns: t.Sequence[str], dest: str) -> Selected
                 unmatched = [pattern for pattern in unmatched if not pattern.matches(key)]
         if len(unmatched) == len(compiled):
             raise Refused(no_keys_selected(patterns))
-        with create(dest) as file:
+        with create_private_file(dest) as file:
             for record in by_creation.sorted():
                 write_record(file, record._replace(mod_revision=0))
     warnings = []

@@ -20,7 +20,7 @@ _OBJECT_BYTES = 200
 _MAX_RUNS = 16
 
 
-def create(path: str) -> t.BinaryIO:
+def create_private_file(path: str) -> t.BinaryIO:
     """Creates a file that only its owner can read, and opens it for writing. Raises OSError if it exists."""
     return os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb")
 

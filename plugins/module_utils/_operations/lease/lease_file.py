@@ -48,7 +48,7 @@ def now() -> Instant:
         return Instant(file.read().strip(), time.clock_gettime(time.CLOCK_BOOTTIME))
 
 
-def change(
+def update_lease(
     directory: str, name: str, decide: t.Callable[[Lease | None, Instant], Decision], check: bool = False
 ) -> Decision:
     """Passes the stored lease, or None, and the time to `decide` under a lock, and returns its decision.

@@ -13,7 +13,7 @@ from ..._core.deploy.run_lease import Instant, Lease
 from ..._core.refusals.advice import Advice
 from ..._core.refusals.refusal import LEASE_LOST, Refusal
 from ..cluster.exceptions import Refused
-from .lease_file import Decision, LeaseProblem, change
+from .lease_file import Decision, LeaseProblem, update_lease
 
 _RENEWALS_PER_TTL = 6
 
@@ -42,7 +42,7 @@ class LeaseRenewal:
     def require(self) -> Lease:
         """Renews the lease now, and returns it. Raises Refused if the run does not hold it or cannot renew it."""
         try:
-            decision = change(self._directory, self._name, self._renew_if_held)
+            decision = update_lease(self._directory, self._name, self._renew_if_held)
         except LeaseProblem as problem:
             raise Refused(Refusal(LEASE_LOST, "the lease cannot be renewed", f"Cause: {problem}.")) from problem
         if isinstance(decision, Lease):

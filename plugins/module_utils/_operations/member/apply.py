@@ -194,9 +194,9 @@ class _Loop:
         try:
             self._waiter.wait_out(refused.refusal, self._progress.latest or UNKNOWN_CLUSTER)
         except Refused as final:
-            from ..cluster.disks import explained_login  # pylint: disable=import-outside-toplevel
+            from ..cluster.disks import explain_login_refusal  # pylint: disable=import-outside-toplevel
 
-            explained = explained_login(self._pool, Refused(final.refusal, refused.healths))
+            explained = explain_login_refusal(self._pool, Refused(final.refusal, refused.healths))
             raise Refused(explained.refusal) from final
 
     def _with_verification(self, cluster: Cluster) -> Cluster:
@@ -254,7 +254,7 @@ class _Loop:
         if cluster.status_errors and not self._check_mode and check_changeable(cluster) is None:
             from ..cluster.liveness import advance_log  # pylint: disable=import-outside-toplevel
 
-            advance_log(self._pool.voter_of(cluster))
+            advance_log(self._pool.voter_endpoint(cluster))
 
     # -- reporting -----------------------------------------------------------------------------------------------------
 

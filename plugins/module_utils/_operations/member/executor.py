@@ -63,13 +63,13 @@ class Executor:
         """
         if self._lock.is_held:
             return True
-        endpoint = self._pool.voter_of(cluster)
+        endpoint = self._pool.voter_endpoint(cluster)
         if self._lock.acquisitions >= MAX_LOCK_ACQUISITIONS:
             message = f"the membership lock expired {MAX_LOCK_ACQUISITIONS} times while the cluster was queried"
             raise EtcdError(errors.TIMEOUT, message, next_step=_SLOW_CLUSTER_NEXT_STEP)
         if endpoint is not None and not self._lock.acquire(endpoint):
             self._was_locked_out = True
-            self._waiter.wait_out(server.locked(cluster, self._lock.may_be_our_own), cluster)
+            self._waiter.wait_out(server.lock_taken_refusal(cluster, self._lock.may_be_our_own), cluster)
         elif self._was_locked_out:
             # Time spent waiting for the lock does not count towards the limit for later rejections.
             self._was_locked_out = False
@@ -78,13 +78,13 @@ class Executor:
 
     def renew_lock(self, cluster: Cluster) -> None:
         """Extends the lock if a voting member responds."""
-        endpoint = self._pool.voter_of(cluster)
+        endpoint = self._pool.voter_endpoint(cluster)
         if endpoint is not None:
             self._lock.renew(endpoint)
 
     def release_lock(self, cluster: Cluster) -> None:
         """Releases the lock if this run has it."""
-        self._lock.release(self._pool.voter_of(cluster))
+        self._lock.release(self._pool.voter_endpoint(cluster))
 
     def find_applied(self, cluster: Cluster) -> Step | None:
         """Returns the unacknowledged step, if the cluster now shows its effect."""

@@ -27,7 +27,7 @@ class Explanation(t.NamedTuple):
 
 def explain(pool: EndpointPool, cluster: Cluster, goal: Goal, refusal: Refusal, *, check_mode: bool) -> Explanation:
     """Measures the disks and probes the member's peer URLs, if they may explain the refusal."""
-    if disks.may_explain(cluster, refusal):
+    if disks.slow_disk_may_explain(cluster, refusal):
         cluster = with_slow_disks(pool, cluster)
         disk_refusal = _explained_by_disk(cluster, goal, refusal)
         if disk_refusal:

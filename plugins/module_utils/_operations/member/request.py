@@ -12,7 +12,7 @@ from ..._client.errors import EtcdError
 from ..._client.queries import query_each
 from ..._core.state import steps
 from ..._core.state.model import Cluster, Member, MemberList
-from ..._core.state.peer_urls import comparable
+from ..._core.state.peer_urls import comparable_urls
 from ..._core.state.quorum import is_healthy
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
@@ -113,7 +113,8 @@ def _has_peer_urls(endpoint: Endpoint, step: Step) -> bool:
     if endpoint.status().is_learner:
         return True  # a learner does not serve the member list
     return any(
-        comparable(member.peer_urls) == comparable(step.peer_urls) for member in _local_member_list(endpoint).members
+        comparable_urls(member.peer_urls) == comparable_urls(step.peer_urls)
+        for member in _local_member_list(endpoint).members
     )
 
 

@@ -14,7 +14,7 @@ import typing as t
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.deploy.move import RESTART
 from ..._core.member.plan import RUNNING, STARTED, Goal
-from ..._core.rollout.rollback import works_with_change
+from ..._core.rollout.rollback import only_lags_or_lost_vote
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused
@@ -145,7 +145,7 @@ def roll_back(
     if (
         failure.cluster
         and isinstance(failure.cause, Refused)
-        and works_with_change(failure.cluster, failure.done[-1].member_id)
+        and only_lags_or_lost_vote(failure.cluster, failure.done[-1].member_id)
     ):
         return failure.cause
     try:

@@ -115,7 +115,7 @@ class Retries:
         if error.code == errors.UNHEALTHY_CLUSTER:
             self._attempted_step = None
             self.rejections += 1
-            return WaitFor(server.unsettled(step, cluster, error.server_message), SETTLE_TIMEOUT_SECONDS)
+            return WaitFor(server.unsettled_refusal(step, cluster, error.server_message), SETTLE_TIMEOUT_SECONDS)
         if error.code == errors.NOT_ENOUGH_STARTED:
             return Refuse(server.not_enough_started(step, cluster, error.server_message))
         if error.code == errors.NOT_A_LEARNER and not is_done(observe(), step):

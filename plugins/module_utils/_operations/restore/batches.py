@@ -16,7 +16,7 @@ from ..._formats.wire_format import Fields
 from ..backup.staging import require_room
 from ..data.data_dir import wal_directory
 from ..data.database_file import database_path
-from ..data.raft_files import read_from
+from ..data.raft_files import read_wal_from
 from .writer import WAL_SEGMENT_BYTES
 
 _MIN_BATCH_BYTES = 32 * 2**20
@@ -69,7 +69,7 @@ def require_unexpired_leases(copy: str, batch: Batch) -> None:
     """
     later_entries: list[Fields] = []
     reader = CommittedReader(batch.last_index, later_entries.append)
-    read_from(wal_directory(copy), batch.end, reader)
+    read_wal_from(wal_directory(copy), batch.end, reader)
     _term, last_index = reader.end(is_whole=True)
     reader.release(last_index)
     if any("lease_revoke" in (data_request(entry) or {}) for entry in later_entries):

@@ -22,9 +22,9 @@ from ..backup.snapshot import require_disk_space
 from ..cluster.exceptions import Refused
 from ..data.data_dir import wal_directory
 from ..data.database_file import database_path, read_database
-from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, running
-from .data_dir_copy import assign_cluster, editing
-from .isolated_member import RequestFailed, await_read, isolated_environment, logged_cause, request
+from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, run_throwaway
+from .data_dir_copy import assign_cluster, edit_database
+from .isolated_member import RequestFailed, await_read, isolated_environment, logged_cause, send_request
 from .writer import WAL_SEGMENT_BYTES
 
 _NAME = "compaction"
@@ -60,7 +60,7 @@ def _other_buckets_hidden(path: str) -> t.Iterator[None]:
     Then no lease expires, and no alarm or authentication rejects a request. On exit, `meta` gets its original content
     back, apart from the progress of the compaction.
     """
-    with editing(path) as database:
+    with edit_database(path) as database:
         meta = database.values(b"meta")
         hidden = [name for name in database.names() if name not in (b"key", b"meta")]
         for name in hidden:
@@ -70,7 +70,7 @@ def _other_buckets_hidden(path: str) -> t.Iterator[None]:
     try:
         yield
     finally:
-        with editing(path) as database:
+        with edit_database(path) as database:
             for name in hidden:
                 database.rename(_HIDDEN_PREFIX + name, name)
             progress = {key: value for key, value in database.values(b"meta").items() if key in (_SCHEDULED, _FINISHED)}
@@ -100,12 +100,12 @@ def _run_etcd(program: str, data_dir: str, revision: int, deadline: float) -> No
     work = os.path.dirname(data_dir)
     content = read_database(data_dir)
     is_compacted = content is not None and (content.compacted_revision or 0) >= revision
-    with running([program], work, isolated_environment(data_dir)) as etcd:
+    with run_throwaway([program], work, isolated_environment(data_dir)) as etcd:
         try:
             await_read(etcd, work, revision, deadline)
             if not is_compacted:
-                request(work, rpcs.COMPACT, {"revision": revision, "physical": True}, deadline)
+                send_request(work, rpcs.COMPACT, {"revision": revision, "physical": True}, deadline)
             # A defragmentation commits the database, so etcd needs no clean stop.
-            request(work, rpcs.DEFRAGMENT, {}, deadline)
+            send_request(work, rpcs.DEFRAGMENT, {}, deadline)
         except (NotReady, RequestFailed) as error:
             raise NotReady(f"{error}; its log: {logged_cause(etcd)}") from error

@@ -12,7 +12,7 @@ from ..._formats.bbolt.database_content import read_content
 from ..backup.snapshot_records import time_text
 from ..data.database_file import open_database
 from ..data.member_data import stored_key_count
-from .root_password import stored_hash
+from .root_password import read_root_hash
 
 
 class Contents(t.TypedDict):
@@ -33,7 +33,7 @@ def read_contents(file: str, unpacked: str) -> Contents:
     """Describes the snapshot `unpacked`, with the modification time of the original `file`. Raises OSError."""
     with open_database(unpacked) as (read_at, _size, _in_use):
         database = read_content(read_at)
-    root_hash = stored_hash(unpacked)
+    root_hash = read_root_hash(unpacked)
     return {
         "modified": time_text(os.path.getmtime(file)),
         "raft_index": database.consistent_index or 0,

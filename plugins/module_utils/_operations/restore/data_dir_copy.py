@@ -116,7 +116,7 @@ def assign_cluster(copy: str, cluster: NewCluster) -> None:
 
     Unlike a restore, this keeps the alarms, which decide whether etcd rejects a write. Raises OSError.
     """
-    with editing(database_path(copy)) as database:
+    with edit_database(database_path(copy)) as database:
         database.replace(b"members", members_bucket(cluster))
         database.replace(b"members_removed", {})
         database.replace(b"meta", {**database.values(b"meta"), **raft_state(cluster)})
@@ -126,7 +126,7 @@ def assign_cluster(copy: str, cluster: NewCluster) -> None:
 
 
 @contextlib.contextmanager
-def editing(path: str) -> t.Iterator[Transaction]:
+def edit_database(path: str) -> t.Iterator[Transaction]:
     """Yields a transaction on a database file, and commits it on exit.
 
     Also drops the space after the last page. Raises OSError.
@@ -138,7 +138,7 @@ def editing(path: str) -> t.Iterator[Transaction]:
 
         database = Transaction(read_at)
         yield database
-        for piece in database.pieces():
+        for piece in database.file_writes():
             os.pwrite(file.fileno(), piece.content, piece.position)
         meta = newest_meta(read_at)
         file.truncate(meta.pages * meta.page_size)

@@ -17,7 +17,7 @@ import typing as t
 from dataclasses import replace
 
 from ..._client.errors import EtcdError
-from ..._core.backup.recovery import database_loss, unusable_directory
+from ..._core.backup.recovery import describe_database_loss, unusable_directory
 from ..._core.backup.restore_checks import data_in_use
 from ..._core.backup.snapshots import Snapshot
 from ..._core.state.data_directory import DataDirectory, Replay
@@ -81,7 +81,7 @@ class _Source(t.NamedTuple):
         """A warning about lost writes, unless the whole WAL can be replayed."""
         if self.replay.is_complete:
             return []
-        return [database_loss(replace(self.found, replay=self.replay))]
+        return [describe_database_loss(replace(self.found, replay=self.replay))]
 
 
 def save_stopped_member(
@@ -110,7 +110,7 @@ def save_stopped_member(
             rehearse(snapshot, rehearse_with, work)
         snapshot = snapshot._replace(path=path)
         write_record(snapshot)
-        move(database_path(copy), path)
+        move_file(database_path(copy), path)
         return snapshot, warnings
     except OSError as error:
         raise path_error(path, error) from error
@@ -216,7 +216,7 @@ def _convert_to_snapshot(database: str, source: _Source) -> Snapshot:
         )
 
 
-def move(file: str, path: str) -> None:
+def move_file(file: str, path: str) -> None:
     """Renames `file` to `path`. Across file systems, copies it atomically and leaves the original."""
     try:
         rename(file, path)

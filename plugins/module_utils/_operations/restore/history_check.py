@@ -12,7 +12,7 @@ import typing as t
 from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
 from ..._formats.bbolt.database_content import read_content
 from ..._formats.bbolt.key_history import HistorySample, lacks_sample, newest_puts, sample_history
-from ..._formats.raft.origin import OriginReader, Reached, StoredPut
+from ..._formats.raft.origin import EntryReached, OriginReader, StoredPut
 from ..data.database_file import database_path, open_database
 from ..data.raft_files import Unreadable, read_entries
 from .member_logs import Paths
@@ -59,7 +59,7 @@ def log_difference(ending: Ending, paths: Paths) -> str:
     Reads only the entries that led to the snapshot, so it needs no database.
     """
     reader = OriginReader(ending.raft_index, ending.puts)
-    with contextlib.suppress(Reached, Unreadable):
+    with contextlib.suppress(EntryReached, Unreadable):
         read_entries(*paths, 0, reader)
     return reader.difference(ending.term)
 

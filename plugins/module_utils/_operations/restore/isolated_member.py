@@ -18,9 +18,9 @@ from ..._client.gateway.http1 import HttpConnection, NotHttp
 from ..._client.grpc.http2 import Http2Call, NotHttp2, Reset
 from ..._core.service.etcd_log import failure_cause
 from ..._formats import wire_format
-from ..._formats.prometheus_text import samples
+from ..._formats.prometheus_text import parse_samples
 from ..data.database_file import read_database
-from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, Throwaway, running
+from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, Throwaway, run_throwaway
 
 _APPLIED_METRIC = "etcd_server_proposals_applied_total"
 _MAX_METRICS_BYTES = 16 * 1024 * 1024
@@ -47,7 +47,7 @@ def apply_log(binary: str, directory: str, data_dir: str, last_index: int, secon
     # etcd 3.4 stores the applied index only with a write or a raft snapshot.
     settings = {"ETCD_FORCE_NEW_CLUSTER": "true", "ETCD_SNAPSHOT_COUNT": "1"}
     try:
-        with running([binary], directory, {**isolated_environment(data_dir), **settings}) as etcd:
+        with run_throwaway([binary], directory, {**isolated_environment(data_dir), **settings}) as etcd:
             _stop_when_applied(etcd, directory, last_index, time.monotonic() + seconds)
     except NotStarted as error:
         raise EtcdError(
@@ -62,7 +62,7 @@ def apply_log(binary: str, directory: str, data_dir: str, last_index: int, secon
 def _stop_when_applied(etcd: Throwaway, directory: str, last_index: int, deadline: float) -> None:
     """Waits until etcd has applied the entry `last_index`, and then stops it cleanly. Raises EtcdError."""
     try:
-        etcd.wait_until(lambda: _pending(directory, last_index), deadline)
+        etcd.wait_until(lambda: _why_not_applied(directory, last_index), deadline)
         etcd.process.terminate()
         # etcd flushes pending writes to the database on shutdown.
         etcd.process.wait(_STOP_SECONDS)
@@ -98,7 +98,7 @@ def isolated_environment(data_dir: str) -> dict[str, str]:
     }
 
 
-def _pending(directory: str, last_index: int) -> str:
+def _why_not_applied(directory: str, last_index: int) -> str:
     """Returns why the temporary etcd is not yet known to have applied `last_index`, or an empty string once it has."""
     try:
         applied = _applied_index(directory)
@@ -114,11 +114,11 @@ def _applied_index(directory: str) -> int:
     with client_socket(directory) as sock:
         connection = HttpConnection(sock, "localhost", time.monotonic() + _REQUEST_SECONDS)
         page = connection.exchange("GET", "/metrics", {"Accept": "*/*"}).read(_MAX_METRICS_BYTES)
-    applied = samples(page, (_APPLIED_METRIC,))
+    applied = parse_samples(page, (_APPLIED_METRIC,))
     return int(applied[0].value) if applied else 0
 
 
-def request(directory: str, rpc: rpcs.Rpc, fields: wire_format.Fields, deadline: float) -> wire_format.Fields:
+def send_request(directory: str, rpc: rpcs.Rpc, fields: wire_format.Fields, deadline: float) -> wire_format.Fields:
     """Sends one request to the etcd that runs in `directory`. Raises RequestFailed.
 
     It uses gRPC, because the gateway of etcd 3.4 and 3.6.0 fails on a Unix socket.
@@ -149,7 +149,7 @@ def await_read(etcd: Throwaway, directory: str, revision: int, deadline: float) 
 
     def why_not_ready() -> str:
         try:
-            served_revision = request(directory, rpcs.RANGE, _FIRST_KEY, deadline)["header"]["revision"]
+            served_revision = send_request(directory, rpcs.RANGE, _FIRST_KEY, deadline)["header"]["revision"]
         except (RequestFailed, KeyError):
             return "it did not respond to a read"
         # Expiring leases can raise the revision.

@@ -12,7 +12,7 @@ import typing as t
 
 from ..._core.records.snapshots import LogData
 from ..._core.state.model import hex_id
-from ..data.data_dir import KEPT_INFIX, has_wal, real_directories, set_aside
+from ..data.data_dir import KEPT_INFIX, has_wal, real_directories, set_aside_directories
 from ..data.offline import read_data_directory
 
 
@@ -30,7 +30,7 @@ def describe_logs(data_dir: str, wal_dir: str, with_earlier: bool) -> list[LogDa
     """
     suffixes = [""]
     if with_earlier:
-        earlier_suffixes = {path[path.rindex(KEPT_INFIX) :] for path in set_aside(data_dir, wal_dir)}
+        earlier_suffixes = {path[path.rindex(KEPT_INFIX) :] for path in set_aside_directories(data_dir, wal_dir)}
         suffixes += sorted(earlier_suffixes, reverse=True)
     logs = [_describe_log(data_dir, wal_dir, suffix) for suffix in suffixes]
     return [log for log in logs if log is not None]
@@ -38,7 +38,7 @@ def describe_logs(data_dir: str, wal_dir: str, with_earlier: bool) -> list[LogDa
 
 def _describe_log(data_dir: str, wal_dir: str, suffix: str) -> LogData | None:
     """Describes the WAL whose directory has this suffix, or returns None if there is no such WAL."""
-    with opened(data_dir, wal_dir, suffix) as paths:
+    with open_member_data(data_dir, wal_dir, suffix) as paths:
         if not has_wal(paths.wal_dir):
             return None
         directory = read_data_directory(*paths)
@@ -58,7 +58,7 @@ def _describe_log(data_dir: str, wal_dir: str, suffix: str) -> LogData | None:
 
 
 @contextlib.contextmanager
-def opened(data_dir: str, wal_dir: str, suffix: str) -> t.Iterator[Paths]:
+def open_member_data(data_dir: str, wal_dir: str, suffix: str) -> t.Iterator[Paths]:
     """Yields the paths of the data that a restore has set aside with `suffix`, or of the current data without one.
 
     Data that was set aside gets a temporary data directory with a link to it.

@@ -24,11 +24,11 @@ from ..backup.snapshot import require_disk_space
 from ..backup.snapshot_input import append_checksum
 from ..cluster.exceptions import Refused
 from ..data.database_file import database_path, open_database
-from ..data.raft_files import Unreadable, size_after
+from ..data.raft_files import Unreadable, wal_size_after
 from ..host.throwaway import UNREACHABLE_URL
 from .batches import require_unexpired_leases, write_batch
 from .compaction import compact_database
-from .data_dir_copy import assign_cluster, copy_entries, discard_log, editing, max_copy_size
+from .data_dir_copy import assign_cluster, copy_entries, discard_log, edit_database, max_copy_size
 from .history_check import database_difference, log_difference, read_ending
 from .isolated_member import apply_log
 from .member_logs import Paths
@@ -80,7 +80,7 @@ def replay_backup(path: str, request: Request) -> list[str]:
     except Unreadable as error:
         if archived:
             start = archived.last_index
-        raise Refused(point_in_time.incomplete(start, request.last_index, str(error))) from error
+        raise Refused(point_in_time.wal_incomplete(start, request.last_index, str(error))) from error
     finally:
         shutil.rmtree(work, ignore_errors=True)
     return warnings
@@ -121,7 +121,7 @@ def _apply_wal(request: Request, paths: Paths, copy: str, start: int) -> None:
         last_index=request.last_index,
         last_term=0,
         is_complete=False,
-        size=size_after(*paths, start),
+        size=wal_size_after(*paths, start),
     )
     require_disk_space(copy, max_copy_size(replay))
     cluster = NewCluster(1, (_MEMBER,), start)
@@ -137,7 +137,7 @@ def _set_last_entry(copy: str, index: int, term: int) -> None:
     state = {b"consistent_index": _NUMBER.pack(index)}
     if term:
         state[b"term"] = _NUMBER.pack(term)
-    with editing(database_path(copy)) as database:
+    with edit_database(database_path(copy)) as database:
         database.replace(b"meta", {**database.values(b"meta"), **state})
 
 
@@ -147,13 +147,13 @@ def _apply_copied_log(request: Request, copy: str, cluster: NewCluster, last_ind
     Then removes the traces of the temporary member, so that more entries can be applied to the database.
     """
     path = database_path(copy)
-    with editing(path) as database:
+    with edit_database(path) as database:
         membership = {name: database.values(name) for name in _MEMBERSHIP_BUCKETS}
         meta = database.values(b"meta")
     assign_cluster(copy, cluster)
     apply_log(request.program, os.path.dirname(copy), copy, last_index, backup_seconds(os.path.getsize(path)))
     state: dict[bytes, bytes] = {name: meta[name] for name in (b"term", b"confState") if name in meta}
-    with editing(path) as database:
+    with edit_database(path) as database:
         for name, values in membership.items():
             database.replace(name, values)
         database.replace(b"meta", {**database.values(b"meta"), **state})

@@ -27,7 +27,7 @@ _PAUSE_SECONDS = 0.5
 _NO_RESPONSE = (errors.CONNECTION_REFUSED, errors.TIMEOUT)
 
 
-def decide(
+def observe_and_plan_recovery(
     pool: EndpointPool,
     hosts: t.Sequence[SurvivingData],
     unreachable: t.Sequence[str],
@@ -79,7 +79,7 @@ def _only_learners_remain(pool: EndpointPool) -> bool:
 
     A voting member that returns an error, such as a failed TLS handshake, counts as running.
     """
-    endpoints = [pool.at(url) for url in pool.known]
+    endpoints = [pool.at(url) for url in pool.known_urls]
     responses = query_each(endpoints, lambda endpoint: endpoint.status(), pool.connection.request_timeout)
     statuses = [response.value for response in responses if response.value is not None]
     others_down = all(response.error is None or response.error.code in _NO_RESPONSE for response in responses)

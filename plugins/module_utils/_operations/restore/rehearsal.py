@@ -15,7 +15,7 @@ from ..._formats.raft.bootstrap_files import BUMP, new_cluster
 from ..backup.verification import path_error
 from ..cluster.exceptions import Refused
 from ..host.scratch import NoSpace, scratch_directory
-from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, running
+from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, run_throwaway
 from .isolated_member import await_read, isolated_environment, logged_cause
 from .writer import WAL_SEGMENT_BYTES, NewMember, write_member
 
@@ -53,7 +53,7 @@ def _start_and_read(member: NewMember, binary: str, work: str) -> None:
     data_dir = os.path.join(work, "data")
     write_member(member, os.path.join(data_dir, "member"), os.path.join(data_dir, "member", "wal"))
     deadline = time.monotonic() + _BASE_SECONDS + _SECONDS_PER_GIB * member.snapshot.size / 1024**3
-    with running([binary], work, isolated_environment(data_dir)) as etcd:
+    with run_throwaway([binary], work, isolated_environment(data_dir)) as etcd:
         try:
             await_read(etcd, work, member.revision, deadline)
         except NotReady as error:

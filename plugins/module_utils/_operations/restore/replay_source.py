@@ -9,7 +9,7 @@ import contextlib
 import typing as t
 
 from ..._formats.raft.committed import CommittedReader, entry_digest
-from ..._formats.raft.origin import Reached
+from ..._formats.raft.origin import EntryReached
 from ..._formats.wire_format import Fields
 from ..data.raft_files import Unreadable, read_entries
 from .member_logs import Paths
@@ -42,10 +42,10 @@ def archive_difference(source: Source) -> str:
 
     def digest_first_entry(entry: Fields) -> None:
         digests.append(entry_digest(entry))
-        raise Reached
+        raise EntryReached
 
     reader = CommittedReader(archived.last_index - 1, digest_first_entry)
-    with contextlib.suppress(Reached):
+    with contextlib.suppress(EntryReached):
         read_entries(*paths, reader.start, reader)
         reader.release(archived.last_index)
     if not digests:

@@ -23,7 +23,7 @@ from ..data.database_file import read_database_file
 from ..host.atomic import flush, remove_tree
 from .paths import Layout, nearest_existing
 from .rehearsal import rehearse
-from .root_password import stored_hash
+from .root_password import read_root_hash
 from .swap import require_stopped, staged_database, swap
 from .writer import WAL_SEGMENT_BYTES, NewMember, write_member
 
@@ -39,7 +39,7 @@ class RestoreRequest(t.NamedTuple):
     may_replace: bool = False
     rehearse_with: str | None = None
 
-    def is_in(self, existing: DataDir) -> bool:
+    def is_restored_in(self, existing: DataDir) -> bool:
         """Returns whether the data directory already contains the restored member."""
         return existing.state == DATA and (existing.member_id, existing.cluster_id) == self.member.identity
 
@@ -64,8 +64,8 @@ def stage(request: RestoreRequest, check: bool = False) -> RestoreResult:
     """
     layout = request.layout
     existing = inspect_data_dir(layout.data_dir, layout.wal_dir)
-    if request.is_in(existing) or _is_staged(request):
-        return RestoreResult(existing, changed=False, was_in_place=request.is_in(existing))
+    if request.is_restored_in(existing) or _is_staged(request):
+        return RestoreResult(existing, changed=False, was_in_place=request.is_restored_in(existing))
     if not request.may_replace and not existing.is_vacant and any(map(os.path.exists, layout.replaced)):
         detail = existing.reason
         if existing.state == DATA:
@@ -87,7 +87,7 @@ def restore(request: RestoreRequest, check: bool = False) -> RestoreResult:
     """Stages the new data and moves it into place, unless it is there. Raises Refused, OSError."""
     layout = request.layout
     existing = inspect_data_dir(layout.data_dir, layout.wal_dir)
-    if request.is_in(existing):
+    if request.is_restored_in(existing):
         if not check:
             # A run may have been killed right after its last rename.
             flush(*layout.replaced)
@@ -109,8 +109,8 @@ def _is_staged(request: RestoreRequest) -> bool:
     if content is None or content.problems:
         return False
     # The IDs depend on neither the revision, the Raft index nor the password, so an earlier run may have used others.
-    expected = member.revision, member.cluster.raft_index, member.root_hash or stored_hash(member.snapshot.path)
-    return (content.revision, content.consistent_index, stored_hash(path)) == expected
+    expected = member.revision, member.cluster.raft_index, member.root_hash or read_root_hash(member.snapshot.path)
+    return (content.revision, content.consistent_index, read_root_hash(path)) == expected
 
 
 def _require_disk_space(request: RestoreRequest) -> None:

@@ -29,7 +29,7 @@ _HASH_SIZE = 60
 _FASTEST_SETTING = b"$2a$04$" + b"." * _SALT_SIZE
 
 
-def stored_hash(path: str) -> bytes | None:
+def read_root_hash(path: str) -> bytes | None:
     """Returns the hash of the root password in a database file.
 
     The result is None if authentication is disabled, and empty if root has no password. Raises OSError and bbolt's
@@ -44,7 +44,7 @@ def stored_hash(path: str) -> bytes | None:
         return t.cast(bytes, root.get("password", b""))
 
 
-def find_match(stored: bytes | None, password: str, previous: str = "") -> str:
+def match_root_password(stored: bytes | None, password: str, previous: str = "") -> str:
     """Returns which password has the `stored` hash: CURRENT, PREVIOUS or NEITHER.
 
     Returns UNUSED without a hash or a password, and UNVERIFIABLE if the system lacks bcrypt.
@@ -69,7 +69,7 @@ def new_hash(stored: bytes, password: str, cluster_id: int) -> bytes | None:
     return _bcrypt(password, prefix + salt)
 
 
-def store_hash(database: Transaction, hashed: bytes) -> None:
+def store_root_hash(database: Transaction, hashed: bytes) -> None:
     """Replaces the hash of the root password in the database."""
     users = database.values(_USERS)
     auth = database.values(b"auth")

@@ -24,7 +24,7 @@ from ..._formats.raft.bootstrap_files import (
 )
 from ..backup.verification import CHECKSUM_BYTES, damaged_at_source
 from ..host.atomic import flush
-from .root_password import store_hash
+from .root_password import store_root_hash
 
 # server/storage/wal/wal.go SegmentSizeBytes
 WAL_SEGMENT_BYTES = 64_000_000
@@ -82,7 +82,7 @@ def _write_database(new_member: NewMember, path: str) -> None:
             transaction = _restore_transaction(
                 new_member, lambda position, size: os.pread(file.fileno(), size, position)
             )
-            pieces = transaction.pieces()
+            pieces = transaction.file_writes()
         except DamagedPage as error:
             raise damaged_at_source(new_member.snapshot.path, str(error)) from error
         for piece in pieces:
@@ -108,7 +108,7 @@ def _restore_transaction(new_member: NewMember, read_at: ReadAt) -> Transaction:
         meta[b"scheduledCompactRev"] = key
     database.replace(b"meta", meta)
     if new_member.root_hash:
-        store_hash(database, new_member.root_hash)
+        store_root_hash(database, new_member.root_hash)
     if new_member.disable_authentication:
         database.replace(b"auth", {**database.values(b"auth"), b"authEnabled": b"\0"})
     return database

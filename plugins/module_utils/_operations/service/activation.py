@@ -74,7 +74,7 @@ class Activation:
         change.previous.pid = service.pid
         change.previous.time = time.time()
         change.activate()
-        change.enter(STARTING)
+        change.save_phase(STARTING)
         if not service.is_known or not os.path.isdir(os.path.join(change.data_dir, "member")):
             # A new member has no working configuration to return to.
             change.commit()
@@ -183,7 +183,7 @@ class Activation:
         if obstacle:
             change.commit()
             return EtcdError(ROLLBACK_UNSAFE, f"{cause}. A rollback is not safe: {obstacle}", next_step=_FIX_FORWARD)
-        change.enter(ROLLING_BACK)
+        change.save_phase(ROLLING_BACK)
         change.restore_binary()
         change.restore()
         binary_note = ""
@@ -251,7 +251,7 @@ class Activation:
 
     def _rollback_settings(self) -> dict[str, str]:
         """Returns the URLs and directories in the live settings file, which decide whether a rollback is safe."""
-        return rollback.relevant(read_environment_file(self._change.settings_file))
+        return rollback.relevant_settings(read_environment_file(self._change.settings_file))
 
     def _storage_obstacle(self, versions: t.Sequence[str]) -> str:
         """Returns why the previous binary cannot read the data; empty if it can, or if the binary is unchanged.
@@ -262,7 +262,7 @@ class Activation:
         binary = previous_path(change.previous.binary or change.program)
         if not os.path.exists(binary):
             # A new binary in another directory leaves the previous one in its place.
-            has_moved = f"path={change.program} " not in find_service(self._run, self._unit).shown("ExecStart")
+            has_moved = f"path={change.program} " not in find_service(self._run, self._unit).property_value("ExecStart")
             if not (has_moved or "etcd" in map(os.path.basename, change.previous.created)):
                 return ""
             binary = change.program

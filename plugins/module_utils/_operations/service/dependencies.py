@@ -34,7 +34,7 @@ def show_units(run: Runner, units: t.Sequence[str], properties: t.Sequence[str] 
     return by_unit
 
 
-def follow(run: Runner, units: t.Sequence[str], dependencies: t.Sequence[str]) -> Units:
+def follow_dependencies(run: Runner, units: t.Sequence[str], dependencies: t.Sequence[str]) -> Units:
     """Returns the other units that `units` lead to, even indirectly, through `dependencies` such as `Requires`."""
     reached: Units = {}
     pending = list(units)
@@ -60,9 +60,9 @@ def _parse_unit_names(value: str) -> list[str]:
     return names
 
 
-def sparing_etcd(run: Runner, command: t.Sequence[str]) -> list[str]:
+def without_starting_etcd(run: Runner, command: t.Sequence[str]) -> list[str]:
     """Returns the command, changed if needed so that systemctl does not start a stopped etcd as a dependency."""
-    dependencies = follow(run, _units_started_by(command), STARTS)
+    dependencies = follow_dependencies(run, _units_started_by(command), STARTS)
     stopped = [name for name, properties in dependencies.items() if properties.get("ActiveState") in _STOPPED]
     for name, properties in show_units(run, stopped, ("Type", "ExecStart")).items():
         if _is_etcd_service(name, properties):

@@ -18,7 +18,7 @@ from ..host.atomic import remove
 from ..host.programs import Runner
 from ..host.service import find_service
 from ..host.stored_format import StoredFormat, field
-from .dependencies import STOPS, follow, show_units
+from .dependencies import STOPS, follow_dependencies, show_units
 
 DIRECTORY = STATE_DIR
 _ACTIVE = ("active", "reloading")
@@ -38,7 +38,7 @@ def record_path(service: str) -> str:
 def active_dependents(run: Runner, service: str) -> list[str]:
     """Returns the active units that systemd would stop with the service, directly or through another unit."""
     dependents = []
-    for name, properties in sorted(follow(run, [f"{service}.service"], STOPS).items()):
+    for name, properties in sorted(follow_dependencies(run, [f"{service}.service"], STOPS).items()):
         if properties.get("ActiveState") not in _ACTIVE:
             continue
         if name.endswith(".timer") and is_role_file(properties["FragmentPath"]):

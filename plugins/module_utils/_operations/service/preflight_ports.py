@@ -14,8 +14,8 @@ import time
 import typing as t
 
 from ..._core.service.listen_addresses import ListenAddress, bind_ip, listen_addresses
-from ..._core.service.preflight import PreflightFailed, correction
-from ..host.etcd_process import with_servers
+from ..._core.service.preflight import PreflightFailed, correction_step
+from ..host.etcd_process import main_and_etcd_pids
 from ..host.proc import open_files
 
 # The columns of /proc/net/tcp and tcp6.
@@ -42,7 +42,7 @@ def check_ports(settings: t.Mapping[str, str], service_pid: t.Callable[[], int])
                 break
             time.sleep(_RETRY_SECONDS)
         else:
-            raise PreflightFailed(f"cannot listen on {address.url}: {problem}", correction([address.setting]))
+            raise PreflightFailed(f"cannot listen on {address.url}: {problem}", correction_step([address.setting]))
 
 
 def _bind_problem(address: ListenAddress, service_pid: t.Callable[[], int]) -> str:
@@ -68,7 +68,7 @@ def _held_only_by(service_pid: t.Callable[[], int], address: ListenAddress) -> b
     """Returns whether the address has listening sockets, and all of them belong to the service's processes."""
     uid_by_socket = dict(listeners(address))
     other_sockets = set(uid_by_socket)
-    for pid in with_servers(service_pid()):
+    for pid in main_and_etcd_pids(service_pid()):
         other_sockets -= _sockets_of(pid, uid_by_socket)
     if not uid_by_socket:
         return False

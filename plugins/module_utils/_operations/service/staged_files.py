@@ -91,7 +91,7 @@ class Change:
         ensure_files([directory for directory in directories if directory not in existing], ())
         new_paths = [binary.path for binary in binaries] + [file.path for file in files]
         self.paths = list(dict.fromkeys([*self.paths, *new_paths]))
-        self.enter(self.phase)
+        self.save_phase(self.phase)
         for binary in binaries:
             os.makedirs(os.path.dirname(binary.path), exist_ok=True)
             shutil.move(binary.source, staged_path(binary.path))
@@ -107,7 +107,7 @@ class Change:
         self._keep_previous(paths, directories)
         if directories:
             self.directories = {}
-        self.enter(ACTIVATED)
+        self.save_phase(ACTIVATED)
         _set_permissions(directories)
         for path in paths:
             os.rename(staged_path(path), path)
@@ -134,7 +134,7 @@ class Change:
     def keep_binary(self, path: str, running: t.BinaryIO) -> None:
         """Saves the binary of the running process, whose file was replaced by a package or by hand."""
         self.paths = list(dict.fromkeys([*self.paths, path]))
-        self.enter(self.phase)
+        self.save_phase(self.phase)
         remove(previous_path(path))
         with open(previous_path(path), "wb") as copy:
             shutil.copyfileobj(running, copy)
@@ -167,7 +167,7 @@ class Change:
         for path in self.previous.replaced:
             _keep_foreign_unit(path)
         self.previous = Previous()
-        self.enter(STAGED)
+        self.save_phase(STAGED)
         remove(*map(previous_path, self.paths))
         if not self.staged and not self.directories:
             remove(self.record)
@@ -182,9 +182,9 @@ class Change:
         if self.phase == STAGED:
             remove(*map(previous_path, self.paths), self.record)
         else:
-            self.enter(self.phase)
+            self.save_phase(self.phase)
 
-    def enter(self, phase: str) -> None:
+    def save_phase(self, phase: str) -> None:
         """Sets the phase and saves the whole change to disk, so that the next run can resume it."""
         self.phase = phase
         fields = dataclasses.asdict(self)

@@ -17,7 +17,7 @@ from ..._core.discovery.pods import parked_path
 from ..discovery.processes import database_holder
 from ..host.atomic import rename
 from ..host.host_files import Access, File, ensure_files
-from ..host.proc import pids_of
+from ..host.proc import pids_matching
 from ..host.service import Service
 
 _POLL_SECONDS = 0.1
@@ -26,7 +26,7 @@ _NEXT_STEP = "Check the kubelet (journalctl --unit kubelet) and the pod's log in
 
 def _pid_of(program: str) -> int:
     """Returns the PID of a process that runs the named program, or 0 if there is none."""
-    pids = pids_of(lambda command: os.path.basename(command[0]) == program)
+    pids = pids_matching(lambda command: os.path.basename(command[0]) == program)
     return pids[0] if pids else 0
 
 

@@ -91,7 +91,7 @@ class SystemdUnit:
         pid = database_holder(self._data_dir)
         systemctl(self._run, "stop", "--no-block", self._name)
         while pid and (service := self.find()).pid == pid and time.monotonic() < deadline:
-            if service.shown("SubState") == "stop-sigterm":
+            if service.property_value("SubState") == "stop-sigterm":
                 with contextlib.suppress(ProcessLookupError):
                     os.kill(pid, signal.SIGKILL)
                 return

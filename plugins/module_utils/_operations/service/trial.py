@@ -19,11 +19,11 @@ from dataclasses import dataclass
 
 from ..._core.service.etcd_log import failure_cause, last_rejection
 from ..._core.service.listen_addresses import LOOPBACK
-from ..._core.service.preflight import TLS_FILES, PreflightFailed, correction, named_in, optional_settings
-from ..._core.service.trial_settings import TrialSettings, outside_unit
+from ..._core.service.preflight import TLS_FILES, PreflightFailed, correction_step, optional_settings, settings_named_in
+from ..._core.service.trial_settings import TrialSettings, settings_outside_unit
 from ..._core.service.unit_check import service_values
 from ..host.scratch import NoSpace, scratch_directory
-from ..host.throwaway import Account, NotReady, NotStarted, Throwaway, log_path, running
+from ..host.throwaway import Account, NotReady, NotStarted, Throwaway, log_path, run_throwaway
 from .trial_probes import probe, suspect_tls_files
 
 # Two preallocated WAL segments, the database and a margin.
@@ -86,19 +86,19 @@ class _Trial:
 
     def run(self) -> None:
         """Tests the configuration. Raises PreflightFailed, with the settings to correct if they can be identified."""
-        settings = outside_unit(self._candidate.settings, self._candidate.unit, self._candidate.staged)
+        settings = settings_outside_unit(self._candidate.settings, self._candidate.unit, self._candidate.staged)
         failure = self._attempt(settings)
         if not failure:
             return
         bad_settings: list[str] = []
         # Only the log of a failed start counts. A failed probe quotes its URL and files, which need not be the cause.
         if isinstance(failure.__cause__, NotReady):
-            bad_settings = named_in(failure.logged, settings)
+            bad_settings = settings_named_in(failure.logged, settings)
         if not bad_settings:
             bad_settings = self._find_bad_settings(settings)
         raise PreflightFailed(
             f"a trial of etcd {self._version} with the new configuration failed: {failure}".rstrip("."),
-            correction(bad_settings) if bad_settings else failure.next_step,
+            correction_step(bad_settings) if bad_settings else failure.next_step,
         )
 
     def _find_bad_settings(self, settings: t.Mapping[str, str]) -> list[str]:
@@ -121,7 +121,7 @@ class _Trial:
         """Returns the version that the new binary prints when the service user runs it."""
         with contextlib.ExitStack() as stack:
             directory = stack.enter_context(scratch_directory(_DISK_BYTES, self._disks))
-            etcd = stack.enter_context(running([self._binary, "--version"], directory, {}, self._service_account))
+            etcd = stack.enter_context(run_throwaway([self._binary, "--version"], directory, {}, self._service_account))
             try:
                 code = etcd.process.wait(self._deadline - time.monotonic())
             except subprocess.TimeoutExpired as error:
@@ -147,7 +147,7 @@ class _Trial:
                 **{name: value for name, _equals, value in variables if name == "GODEBUG"},
                 "NOTIFY_SOCKET": notify.getsockname(),
             }
-            etcd = stack.enter_context(running([self._binary], directory, environment, self._service_account))
+            etcd = stack.enter_context(run_throwaway([self._binary], directory, environment, self._service_account))
             try:
                 self._exercise(etcd, trial, notify)
             except PreflightFailed as failure:
@@ -163,7 +163,7 @@ class _Trial:
             try:
                 copy_or_link(source, trial.environment[name])
             except OSError as error:
-                raise PreflightFailed(f"cannot read {source}: {error.strerror}", correction([name])) from error
+                raise PreflightFailed(f"cannot read {source}: {error.strerror}", correction_step([name])) from error
 
     def _exercise(self, etcd: Throwaway, trial: TrialSettings, notify: socket.socket) -> None:
         """Waits until the temporary etcd is ready, and probes it. Raises PreflightFailed with the cause in its log."""
@@ -180,7 +180,7 @@ class _Trial:
                 cause = _exit_cause(output)
                 is_tls_error = re.search("tls:|x509:|PEM|asn1:", cause)
                 # If a setting is the cause, `run` finds it and replaces this step.
-                next_step = correction(suspect_tls_files(trial)) if is_tls_error else _BINARY_STEP
+                next_step = correction_step(suspect_tls_files(trial)) if is_tls_error else _BINARY_STEP
             elif isinstance(error, PreflightFailed):
                 cause = last_rejection(output.splitlines())
                 next_step = error.next_step

@@ -18,7 +18,7 @@ from ..._client.net import tls
 from ..._client.net.addresses import Address
 from ..._client.open_endpoint import open_endpoint
 from ..._core.service.listen_addresses import LOOPBACK
-from ..._core.service.preflight import PreflightFailed, correction
+from ..._core.service.preflight import PreflightFailed, correction_step
 
 if t.TYPE_CHECKING:
     from ..._core.service.trial_settings import TrialSettings
@@ -43,12 +43,12 @@ def probe(trial: TrialSettings, client_cert: str | None, client_key: str | None)
     client_ports = trial.ports("ETCD_LISTEN_CLIENT_URLS")
     peer_ports = trial.ports("ETCD_LISTEN_PEER_URLS")
     if not client_ports:
-        raise PreflightFailed("it serves no clients over TCP", correction(["ETCD_LISTEN_CLIENT_URLS"]))
+        raise PreflightFailed("it serves no clients over TCP", correction_step(["ETCD_LISTEN_CLIENT_URLS"]))
     if "https" in client_ports:
         _check_handshake("client", client_ports["https"], client, _CLIENT_STEP)
     if "https" in peer_ports:
         _check_handshake(
-            "peer", peer_ports["https"], _connection_with_files(trial, _PEER_FILES), correction(_PEER_FILES)
+            "peer", peer_ports["https"], _connection_with_files(trial, _PEER_FILES), correction_step(_PEER_FILES)
         )
     advertised_schemes = client_ports.keys() & trial.ports("ETCD_ADVERTISE_CLIENT_URLS").keys()
     for scheme in sorted(advertised_schemes or client_ports):
@@ -58,7 +58,7 @@ def probe(trial: TrialSettings, client_cert: str | None, client_key: str | None)
                 # The role's own kind of write. It goes through Raft and is subject to the quota.
                 endpoint.lease_grant(time.monotonic_ns(), _LEASE_SECONDS)
         except EtcdError as error:
-            next_step = _CLIENT_STEP if scheme == "https" else correction([])
+            next_step = _CLIENT_STEP if scheme == "https" else correction_step([])
             raise PreflightFailed(f"a write failed: {error.message}", next_step) from error
 
 

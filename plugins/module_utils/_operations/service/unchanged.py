@@ -24,7 +24,7 @@ from ..host.file_facts import read_bytes
 from ..host.proc import command_line, environment, read_proc
 from ..host.programs import search_path
 from ..host.service import Service
-from ..host.service_environment import PREFIXES, outdated, read_environment_file
+from ..host.service_environment import PREFIXES, read_environment_file, settings_needing_restart
 
 _MAX_LINKS = 40
 
@@ -55,7 +55,7 @@ def is_unchanged_since_start(service: Service, trial: TrialInput) -> bool:
 
     Returns False if anything cannot be determined.
     """
-    is_ready = service.state == "active" and service.shown("Type") == "notify"
+    is_ready = service.state == "active" and service.property_value("Type") == "notify"
     if not (is_ready and service.pid) or service.needs_reload:
         return False
     try:
@@ -99,15 +99,15 @@ class _Proof:
     def _check_unit(self) -> None:
         """Requires that the unit file and its drop-ins have not changed since etcd started."""
         # A deleted drop-in matters to a trial only through the command, settings and account, which are compared.
-        fragment = self._service.shown("FragmentPath")
-        for path in (fragment, *self._service.shown("DropInPaths").split()):
+        fragment = self._service.property_value("FragmentPath")
+        for path in (fragment, *self._service.property_value("DropInPaths").split()):
             self._check_file(path)
 
     def _check_binary(self) -> None:
         """Requires that the unit and a trial would both start the process's unchanged binary, without arguments."""
         pid = self._service.pid
         (path,) = command_line(pid)
-        _require(self._service.shown("ExecStart").startswith(f"{{ path={path} ; argv[]={path} ;"))
+        _require(self._service.property_value("ExecStart").startswith(f"{{ path={path} ; argv[]={path} ;"))
         running = read_proc(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
         for program in (path, shutil.which(self._trial.program, path=search_path()) or ""):
             _require(self._check_file(program, by_service=True) == running)
@@ -120,16 +120,16 @@ class _Proof:
         other_names = {*settings, "GODEBUG"}.difference(etcd_settings)
         _require(all(running.get(name) == settings.get(name) for name in other_names))
         # This ignores the bootstrap settings, as etcd does once it has data.
-        _require(not outdated(self._service.pid, etcd_settings))
+        _require(not settings_needing_restart(self._service.pid, etcd_settings))
         _require(not settings.get("ETCD_CONFIG_FILE"))
         return settings
 
     def _unit_environment(self) -> dict[str, str]:
         """Returns the variables that the unit sets, and requires that its environment files are unchanged."""
-        assignments = (word.partition("=") for word in shlex.split(self._service.shown("Environment")))
+        assignments = (word.partition("=") for word in shlex.split(self._service.property_value("Environment")))
         variables = {name: value for name, _equals, value in assignments}
         # Each line has the form `PATH (ignore_errors=yes)`.
-        files = [line.rpartition(" (") for line in self._service.shown("EnvironmentFiles").splitlines()]
+        files = [line.rpartition(" (") for line in self._service.property_value("EnvironmentFiles").splitlines()]
         if self._trial.settings_file is not None:
             _require(any(path == self._trial.settings_file for path, _separator, _flags in files))
         for path, _separator, flags in files:
@@ -204,9 +204,11 @@ def _start_time(service: Service) -> float:
 
     That is after ExecStartPre, whose chown sets the ctime of the keys.
     """
-    started = time.time() - time.monotonic() + int(service.shown("ExecMainStartTimestampMonotonic")) / 1e6
+    started = time.time() - time.monotonic() + int(service.property_value("ExecMainStartTimestampMonotonic")) / 1e6
     # The two differ if the clock was set, or the host suspended, since. File times then prove nothing.
-    _require(time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(started)) in service.shown("ExecMainStartTimestamp"))
+    _require(
+        time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(started)) in service.property_value("ExecMainStartTimestamp")
+    )
     return started
 
 
@@ -217,9 +219,9 @@ def _verified_account(service: Service, trial: TrialInput) -> tuple[int, set[int
     uid = int(status["Uid"][0])
     gid = int(status["Gid"][0])
     groups = {gid, *map(int, status["Groups"])}
-    unit_user = service.shown("User") or "0"
-    unit_group = service.shown("Group")
-    supplementary_gids = set(map(_gid, service.shown("SupplementaryGroups").split()))
+    unit_user = service.property_value("User") or "0"
+    unit_group = service.property_value("Group")
+    supplementary_gids = set(map(_gid, service.property_value("SupplementaryGroups").split()))
     for name, group in ((unit_user, unit_group), (trial.user or unit_user, trial.group or unit_group)):
         user = pwd.getpwuid(int(name)) if name.isdecimal() else pwd.getpwnam(name)
         configured_gid = _gid(group) if group else user.pw_gid

@@ -8,8 +8,8 @@ from __future__ import annotations
 import time
 
 from ..._client.errors import RESTART_FAILED, EtcdError
-from ..._core.diagnosis.exits import exit_of
-from ..._core.refusals.advice import joined
+from ..._core.diagnosis.exits import classify_exit
+from ..._core.refusals.advice import join_advice
 from ..._core.service.etcd_log import failure_cause
 from ..host.atomic import flush_tree
 from ..host.programs import Runner
@@ -62,7 +62,7 @@ def run_job(run: Runner, verb: str, unit: str, seconds: float, since: float) -> 
         return
     log = log_since(run, unit, since)
     cause = failure_cause(log) or errors.strip() or f"the unit is not active, and systemctl exited with {code}"
-    next_step = joined(" ", (exit_of(cause).remedy, journal))
+    next_step = join_advice(" ", (classify_exit(cause).remedy, journal))
     raise EtcdError(RESTART_FAILED, f"{verb} {unit}: {cause.rstrip('.')}", next_step=next_step)
 
 

@@ -12,7 +12,7 @@ import typing as t
 
 from ..._core.tls.ca_directory import PLAIN, CaDirectory, CaKey, protection_of
 from ..._core.tls.ca_state import CA_PATHS
-from ..host.file_facts import text_of
+from ..host.file_facts import read_text_if_exists
 from .ca_key import missing_package, signing_problem
 
 _OTHERS = stat.S_IRWXO
@@ -54,7 +54,7 @@ def observe_ca_directory(
     )
 
 
-def access_to(path: str) -> dict[str, str | None]:
+def access_for_new_files(path: str) -> dict[str, str | None]:
     """Returns the modes for a new `directory` and a new `key` in the CA directory, and their `group`.
 
     They allow only the owner, unless the CA directory is shared with its group but not with other users.
@@ -79,7 +79,7 @@ def _key_file(path: str, name: str) -> str:
 def _read_key(file: str) -> str | None:
     """Returns the text of a key file, or None if it is missing or permission is denied."""
     try:
-        return text_of(file)
+        return read_text_if_exists(file)
     except PermissionError:
         return None
 
@@ -143,4 +143,4 @@ def _is_ignored(path: str) -> bool:
         code = _GIT_FAILED
     if code in (_GIT_IGNORED, _GIT_NOT_IGNORED):
         return code == _GIT_IGNORED
-    return "*" in (text_of(os.path.join(path, ".gitignore")) or "").splitlines()
+    return "*" in (read_text_if_exists(os.path.join(path, ".gitignore")) or "").splitlines()

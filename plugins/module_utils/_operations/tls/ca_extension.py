@@ -19,7 +19,7 @@ class CannotExtend(Exception):
     """A certificate's validity cannot be extended. The message gives the cause and the next step."""
 
 
-def extend(path: str, data: bytes, key: CaKey, key_text: str, passphrase: str, not_after: float) -> str:
+def extend_ca_certificate(path: str, data: bytes, key: CaKey, key_text: str, passphrase: str, not_after: float) -> str:
     """Returns the PEM content `data` with its first certificate, a root CA, signed again to expire at `not_after`.
 
     `path` names the file in messages. Raises CannotExtend, InvalidCertificate.

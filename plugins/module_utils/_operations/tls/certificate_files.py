@@ -13,9 +13,9 @@ from ..._client.net.tls_loading import load_cas, load_identity
 from ..._core.tls.certificate_problems import CLIENT_AUTH, SERVER_AUTH, CertificateUse, problems_of
 from ..._formats.pki.algorithms import EXPLICIT_CURVE, OTHER_CURVE, SUPPORTED_KEYS, unsupported_private_key
 from ..._formats.pki.pem import TEXT_FOR_PATH, Block, PemError, is_text
-from ..._formats.pki.tls_files import BUNDLE, CERTIFICATE, KEY, contents, format_problem
+from ..._formats.pki.tls_files import BUNDLE, CERTIFICATE, KEY, format_problem, required_blocks
 from ..._formats.pki.x509 import Certificate, read_der
-from ..host.file_facts import issued, read_bytes, signed
+from ..host.file_facts import read_bytes, to_issued, to_signed
 
 # An upper bound: a handshake completes within four rounds.
 _MAX_HANDSHAKE_ROUNDS = 8
@@ -50,7 +50,7 @@ def _read_files(uses: t.Sequence[CertificateUse], read: Reader) -> tuple[Files, 
     for path, kind in dict.fromkeys(needed):
         try:
             data = read(path, kind)
-            files[path, kind] = contents(data, kind)
+            files[path, kind] = required_blocks(data, kind)
             problem = format_problem(data, kind)
         except OSError as error:
             problem = f"cannot be read: {error.strerror}"
@@ -68,7 +68,9 @@ def _file_problems(use: CertificateUse, files: Files, now: float) -> t.Iterator[
     if not chain:
         return
     if cas:
-        yield from problems_of(use, [issued(certificate) for certificate in chain], [issued(ca) for ca in cas], now)
+        yield from problems_of(
+            use, [to_issued(certificate) for certificate in chain], [to_issued(ca) for ca in cas], now
+        )
     unsupported = [
         *_defects(use.certificate, chain),
         *_defects(use.ca_cert, cas),
@@ -107,7 +109,7 @@ def _algorithm_problems(
             # etcd fails to parse an unknown curve even in a CA that it does not need.
             has_unknown_curve = ca.unsupported_key in (OTHER_CURVE, EXPLICIT_CURVE)
             is_unusable_as_issuer = ca.unsupported_key in ("RSA-PSS", "DSA", "Ed448")
-            if has_unknown_curve or (is_unusable_as_issuer and signed(leaf).is_signed_by(signed(ca))):
+            if has_unknown_curve or (is_unusable_as_issuer and to_signed(leaf).is_signed_by(to_signed(ca))):
                 yield _unsupported_key_message(
                     f"a CA in {path} ({ca.common_name or 'without a common name'})", ca.unsupported_key
                 )

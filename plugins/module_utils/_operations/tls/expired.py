@@ -15,7 +15,7 @@ from ..._core.tls.renewal import SECONDS_PER_DAY
 from ..._formats.pki.pem import certificate_texts, certificates, encode
 from ..._formats.pki.x509 import read_certificate
 from ..host.atomic import flush
-from ..host.file_facts import read_bytes, signed
+from ..host.file_facts import read_bytes, to_signed
 from ..host.host_files import Access, Difference, File, ensure_files
 from .ca_extension import CannotExtend, has_signed, sign_again
 
@@ -26,7 +26,7 @@ _MIN_CA_DAYS = 3650
 _BACKDATED_SECONDS = 600
 
 
-def renewed(text: str, private_key: t.Any, known_cas: t.Iterable[str], now: float) -> str:
+def renew_certificate(text: str, private_key: t.Any, known_cas: t.Iterable[str], now: float) -> str:
     """Returns an expired PEM certificate with new dates, signed by its issuer's `private_key`. Raises CannotExtend.
 
     A valid copy of a CA among `known_cas` is reused, so that all hosts get the same one.
@@ -42,7 +42,11 @@ def renewed(text: str, private_key: t.Any, known_cas: t.Iterable[str], now: floa
     for ca_text in known_cas:
         ca_block = certificates(ca_text.encode())[0]
         known_ca = read_certificate(encode([ca_block]).encode())
-        if known_ca.not_after > now and signed(known_ca).is_same_ca(signed(old)) and has_signed(private_key, ca_block):
+        if (
+            known_ca.not_after > now
+            and to_signed(known_ca).is_same_ca(to_signed(old))
+            and has_signed(private_key, ca_block)
+        ):
             return encode([ca_block])
     min_days = _MIN_CA_DAYS if old.is_ca else _MIN_DAYS
     lifetime = max(old.not_after - old.not_before, min_days * SECONDS_PER_DAY)
@@ -50,7 +54,7 @@ def renewed(text: str, private_key: t.Any, known_cas: t.Iterable[str], now: floa
     return encode([sign_again(block, private_key, start, start + lifetime)])
 
 
-def install(path: str, renewals: t.Mapping[str, str], check: bool) -> list[Difference]:
+def install_renewals(path: str, renewals: t.Mapping[str, str], check: bool) -> list[Difference]:
     """Replaces certificates in a file, keeps a copy of the old file, and returns the changes of their validity.
 
     `renewals` maps old PEM certificates to new ones. The rest of the file stays. With `check`, nothing is written.

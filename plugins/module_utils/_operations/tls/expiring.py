@@ -11,10 +11,10 @@ import typing as t
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Connection
     from ..._core.state.model import Cluster
-    from ..._core.tls.expiry import Expiring
+    from ..._core.tls.expiry import ExpiringCertificate
 
 
-def expiring_certificates(connection: Connection, cluster: Cluster, within_days: float) -> list[Expiring]:
+def expiring_certificates(connection: Connection, cluster: Cluster, within_days: float) -> list[ExpiringCertificate]:
     """Returns the certificates that expire within `within_days`, among the connection's and those that members serve.
 
     A `within_days` of 0 disables the check.
@@ -26,7 +26,7 @@ def expiring_certificates(connection: Connection, cluster: Cluster, within_days:
     if not within_days or not (urls or connection.ca_cert):
         return []
     # Imported lazily: most tasks use no TLS or do not check expiry.
-    from ..host.file_facts import expiring  # pylint: disable=import-outside-toplevel
+    from ..host.file_facts import expiring_in_file  # pylint: disable=import-outside-toplevel
     from .served_certificate import expiring_at  # pylint: disable=import-outside-toplevel
 
     now = time.time()
@@ -35,7 +35,7 @@ def expiring_certificates(connection: Connection, cluster: Cluster, within_days:
     certificates = []
     for path in (connection.ca_cert, client_cert):
         if path:
-            certificates += expiring("this host", path, within_days, now)
+            certificates += expiring_in_file("this host", path, within_days, now)
     for name, url in urls:
         certificates += expiring_at(name, url, within_days, now, client_cert, client_key, connection.request_timeout)
     return certificates

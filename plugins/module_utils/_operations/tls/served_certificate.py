@@ -16,13 +16,13 @@ from ..._client.errors import EtcdError
 from ..._client.net.addresses import Address, InvalidEndpoint, parse_endpoint
 from ..._client.net.tls_handshake import HandshakeResult, probe_tls
 from ..._core.tls.certificate_problems import covers
-from ..._core.tls.expiry import Expiring, days_left
-from ..._core.tls.renewal import comparable
+from ..._core.tls.expiry import ExpiringCertificate, days_left
+from ..._core.tls.renewal import normalize_name
 from ..._formats.pki.pem import PemError
-from ..._formats.pki.tls_files import CERTIFICATE, contents
+from ..._formats.pki.tls_files import CERTIFICATE, required_blocks
 from ..._formats.pki.x509 import Certificate, read_der
 from ..cluster.waiting import Clock
-from ..host.file_facts import issued, read_bytes
+from ..host.file_facts import read_bytes, to_issued
 from ..host.local_address import is_local
 
 _POLL_SECONDS = 0.2
@@ -65,7 +65,7 @@ def verify_certificates(
 def _read_leaf(path: str) -> Certificate:
     """Returns the first certificate in a PEM file. Raises EtcdError."""
     try:
-        return read_der(contents(read_bytes(path), CERTIFICATE)[0].content)
+        return read_der(required_blocks(read_bytes(path), CERTIFICATE)[0].content)
     except (OSError, PemError) as error:
         cause = f"it {error}" if isinstance(error, PemError) else error
         raise EtcdError(
@@ -101,7 +101,7 @@ def _handshake(check: CertificateCheck, url: str, certificate: Certificate, time
     contacted from that same address.
     """
     target = parse_endpoint(url, "https")
-    if covers(certificate.names, comparable(target.host)):
+    if covers(certificate.names, normalize_name(target.host)):
         own_listener = functools.partial(_own_listener, target, check.listen_urls)
         served = probe_tls(url, check.certificate, check.key, timeout, check.ca_cert, own_listener=own_listener)
         if served.certificate is None or not served.problem:
@@ -149,14 +149,14 @@ def _handshake_problem(served: HandshakeResult, path: str, fingerprint: str) -> 
 
 def expiring_at(
     name: str, url: str, within_days: float, now: float, client_cert: str, client_key: str, request_timeout: float
-) -> list[Expiring]:
+) -> list[ExpiringCertificate]:
     """Returns the certificate that a member serves at a URL, if it expires within `within_days` of `now`."""
     served = probe_tls(url, client_cert, client_key, request_timeout)
     if served.certificate is None:
         return []
-    days = days_left(issued(served.certificate), now)
+    days = days_left(to_issued(served.certificate), now)
     if days < within_days:
-        return [Expiring(name, f"served at {url}", days)]
+        return [ExpiringCertificate(name, f"served at {url}", days)]
     return []
 
 

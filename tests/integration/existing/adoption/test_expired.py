@@ -13,7 +13,7 @@ from tests.integration.existing.cluster import origin
 from tests.integration.existing.handmade import TLS as HANDMADE_TLS
 from tests.integration.existing.kubespray import SSL
 from tests.support.findings import evidence_of, failures_in, follow
-from tests.support.private_cas import redated
+from tests.support.private_cas import reissue_expiring_in
 from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
@@ -28,7 +28,7 @@ def expire(cluster, *paths, hosts=()):
     for name in hosts or cluster.names:
         for path in paths:
             text = cluster.shell(name, f"cat {path}")
-            expired.setdefault(text, redated(text, cluster.layout.ca.key, -86400))
+            expired.setdefault(text, reissue_expiring_in(text, cluster.layout.ca.key, -86400))
             cluster.shell(name, f"echo '{expired[text]}' > {path}")
     return identity
 

@@ -14,7 +14,7 @@ from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
 from tests.integration.playbooks.incidents import until
 from tests.support.findings import cause_in, evidence_of, follow
-from tests.support.private_cas import redated
+from tests.support.private_cas import reissue_expiring_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -47,7 +47,7 @@ def test_a_second_supervisor_is_refused(cluster):
 def test_an_expired_certificate_gets_the_command_of_kubeadm(cluster):
     pki = cluster.layout.certificate_dir
     text, key = (cluster.shell("node1", f"cat {pki}/{name}") for name in ("server.crt", "ca.key"))
-    cluster.shell("node1", f"echo '{redated(text, key, -60)}' > {pki}/server.crt")
+    cluster.shell("node1", f"echo '{reissue_expiring_in(text, key, -60)}' > {pki}/server.crt")
     try:
         assert "kubeadm certs renew" in str(day_two.failures(cluster, "check"))
     finally:

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import CA_OF, CA_PATHS, CAS, private_cas
 
 from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
-from tests.support.private_cas import redated
+from tests.support.private_cas import reissue_expiring_in
 from tests.support.site import codes, hosts_with_systemd
 from tests.support.variants import sample
 
@@ -50,7 +50,7 @@ class PrivateDeployment(Deployment):
         return [(one["header"]["cluster_id"], one["header"]["member_id"], one["kvs"]) for one in answers]
 
     def redate(self, certificate, ca, seconds):
-        return redated(certificate, (self.ca_dir / f"{ca}.key").read_text(), seconds, PASSPHRASE)
+        return reissue_expiring_in(certificate, (self.ca_dir / f"{ca}.key").read_text(), seconds, PASSPHRASE)
 
     def expire(self, *paths, running=True, leaves=False):
         """As if the CAs had expired while the members were running, or stopped."""

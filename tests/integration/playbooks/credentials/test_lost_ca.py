@@ -17,7 +17,7 @@ from tests.integration.playbooks.client_site import client, client_site
 from tests.integration.playbooks.deployment import NAMES
 from tests.support.ansible_playbook import PROGRAM
 from tests.support.next_steps import arguments_in, step_of
-from tests.support.private_cas import redated
+from tests.support.private_cas import reissue_expiring_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -117,7 +117,7 @@ def test_expired_certificates_get_new_cas(site):
     for name in NAMES:
         for kind, ca in CA_OF.items():
             key, path = (site.folder / "ca" / f"{ca}.key").read_text(), f"{PKI}/{kind}.crt"
-            site.shell(name, f"printf %s '{redated(site.shell(name, f'cat {path}'), key, -60)}' > {path}")
+            site.shell(name, f"printf %s '{reissue_expiring_in(site.shell(name, f'cat {path}'), key, -60)}' > {path}")
     site.shell("n3", f"systemctl stop etcd; rm -r {PKI}")
     lose_cas(site)
     command = arguments_in(refusal(site, "ca_lost", "deploy"), ROTATE)

@@ -14,7 +14,7 @@ from etcd_testbed import releases
 from tests.integration.playbooks import incidents
 from tests.integration.playbooks.deployment import NAMES, prepared
 from tests.integration.playbooks.incidents import BINARY, cause_of, fails_after, follow
-from tests.support.differences import newest_here
+from tests.support.differences import default_release
 from tests.support.findings import evidence_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
@@ -26,7 +26,7 @@ def shared(tmp_path_factory):
     folder = tmp_path_factory.mktemp("binary")
     archive = folder / "etcd.tar"
     with tarfile.open(archive, "w", dereference=True) as packed:
-        packed.add(releases.find(newest_here()).etcd, "release/etcd")
+        packed.add(releases.find(default_release()).etcd, "release/etcd")
     checksum = f"sha256:{hashlib.sha256(archive.read_bytes()).hexdigest()}"
     with prepared(folder, tls=False, install_from="archive", archive=str(archive), archive_checksum=checksum) as made:
         made.on_all(f"rm {BINARY}")

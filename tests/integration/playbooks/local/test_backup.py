@@ -19,7 +19,7 @@ import yaml
 from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program
 
 from etcd_testbed import Cluster, releases
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded, printed
+from tests.support.ansible_playbook import PlaybookRun, TaskEnded, playbook_output
 
 Play = Callable[..., dict[str, Any]]
 Backup = Callable[..., dict[str, Any]]
@@ -114,7 +114,7 @@ def test_on_demand_results_reach_check_and_status(etcd_cluster, backup, play, tm
     assert not backup(etcd_cluster, "--check", etcd_cluster_rehearse_from=str(archive), **given)["rehearsed"]
     existing = backup(etcd_cluster, etcd_cluster_rehearse_from=str(archive), **given)
     assert (existing["rehearsed"], existing["snapshot"]["sha256"]) == (True, good["snapshot"]["sha256"])
-    assert str(archive) in printed(["quorum.etcd.status", "-i", str(tmp_path / "inventory.yml")], tmp_path)
+    assert str(archive) in playbook_output(["quorum.etcd.status", "-i", str(tmp_path / "inventory.yml")], tmp_path)
 
     assert len(backup(etcd_cluster, etcd_cluster_backup_rehearse=True, **given)["removed"]) == 2
     assert "msg" not in play("quorum.etcd.check", "Report whether the cluster needs attention", etcd_cluster)

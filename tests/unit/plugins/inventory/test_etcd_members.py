@@ -142,7 +142,7 @@ def test_the_guide_names_every_variable_of_a_host():
     "text", ["{{ lookup('pipe', 'id') }}", "{% if 1 %}x{% endif %}", "lookup('pipe', 'id')", "'id' | shell"]
 )
 def test_template_syntax_is_never_evaluated(text):
-    value = etcd_members._harmless({"key": [text]})
+    value = etcd_members._prevent_templating({"key": [text]})
     assert not is_trusted_as_template(value["key"][0])
     assert Templar(loader=None).template(value) == {"key": [text]}
 
@@ -158,9 +158,9 @@ def test_template_syntax_is_never_evaluated(text):
     ],
 )
 def test_plain_text_is_written_as_plain_text(text):
-    assert is_trusted_as_template(etcd_members._harmless(text))
+    assert is_trusted_as_template(etcd_members._prevent_templating(text))
 
 
 @pytest.mark.parametrize("value", [None, True, 7, 1.5, [], {}])
 def test_other_values_stay_as_they_are(value):
-    assert etcd_members._harmless(value) == value
+    assert etcd_members._prevent_templating(value) == value

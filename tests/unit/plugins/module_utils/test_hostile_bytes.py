@@ -47,7 +47,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.snapshot
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.support.hostile import ANSWER, REFUSAL, altered, each_value_wrong, frame, searched
+from tests.support.hostile import ANSWER, REFUSAL, each_value_wrong, frame, fuzz_settings, mutated_bytes
 
 from ._formats.database_bytes import meta_page
 from ._formats.database_tree import DatabaseTree
@@ -73,13 +73,13 @@ def answer(read: Callable[[dict[str, Any]], Any]) -> Reader:
 
 def release(fields: dict[str, Any]) -> object:
     """The client looks at the release of whoever answered."""
-    return responses.release(responses.parse(rpcs.STATUS, URL, fields, responses.status).version)
+    return responses.major_and_minor(responses.parse(rpcs.STATUS, URL, fields, responses.status).version)
 
 
 def refused(fields: Any) -> None:
     """As for an answer in JSON, which is always an object."""
     if isinstance(fields, dict):
-        gateway_errors.refused(rpcs.MEMBER_ADD, addresses.parse_endpoint(URL), fields)
+        gateway_errors.json_response_error(rpcs.MEMBER_ADD, addresses.parse_endpoint(URL), fields)
 
 
 def stored(read: Callable[[bytes], object]) -> Callable[[Any], object]:
@@ -122,7 +122,9 @@ OF_JSON = {
     "users": answer(responses.users),
     "a refusal": Reader(refused, (), REFUSAL),
     "a stored member": Reader(
-        stored(lambda value: stored_members.member_of(value, 161)), (stored_members.InvalidMember,), STORED_MEMBER
+        stored(lambda value: stored_members.parse_member_record(value, 161)),
+        (stored_members.InvalidMember,),
+        STORED_MEMBER,
     ),
     "the members in version 2": Reader(stored(stored_members.members_in_v2), (stored_members.InvalidMember,), V2_STORE),
     "the keys of version 2": Reader(
@@ -180,7 +182,7 @@ def changed(read_at: ReadAt) -> None:
     transaction = database_changes.Transaction(read_at)
     transaction.replace(b"members", transaction.values(b"members"))
     transaction.append(b"key", b"\xff", b"")
-    transaction.pieces()
+    transaction.file_writes()
 
 
 HTTP = (
@@ -218,8 +220,8 @@ def with_newer_meta_page(content: bytes, root: int, pages: int) -> bytes:
     return meta_page(0, TREE.page_size, root, pages, 9).ljust(TREE.page_size, b"\0") + content[TREE.page_size :]
 
 
-DATABASES = altered(TREE.content) | st.builds(
-    with_newer_meta_page, altered(TREE.content), st.just(TREE.root) | NUMBERS, st.just(TREE.used) | NUMBERS
+DATABASES = mutated_bytes(TREE.content) | st.builds(
+    with_newer_meta_page, mutated_bytes(TREE.content), st.just(TREE.root) | NUMBERS, st.just(TREE.used) | NUMBERS
 )
 ENTRIES = (
     PUT,
@@ -229,7 +231,7 @@ ENTRIES = (
     wire_format.encode("ConfChange", {"id": 9, "type": 0, "node_id": 161, "context": MEMBER}),
 )
 RECORDS = st.one_of(
-    st.tuples(st.just(LogBytes.entry), NUMBERS, altered(*ENTRIES), NUMBERS, st.integers(0, 2)),
+    st.tuples(st.just(LogBytes.entry), NUMBERS, mutated_bytes(*ENTRIES), NUMBERS, st.integers(0, 2)),
     st.tuples(st.sampled_from([LogBytes.state, LogBytes.snapshot]), NUMBERS, NUMBERS),
     st.just((LogBytes.cut,)),
 )
@@ -253,40 +255,46 @@ LOG = log_of([(LogBytes.entry, index, entry) for index, entry in enumerate(ENTRI
 CERTIFICATE = trustme.CA().issue_cert("n1.example.org", "10.0.0.1", common_name="n1").cert_chain_pems[0].bytes()
 
 OF_BYTES = {
-    "HTTP/1.1": Reader(over_a_socket(http_answer), (OSError, NotHttp), altered(*HTTP)),
-    "HTTP/2": Reader(over_a_socket(http_2_answer), (OSError, NotHttp2, Reset), altered(*HTTP_2)),
-    "headers of HTTP/2": Reader(hpack.decode, (hpack.BadHeaders,), altered(*HEADERS)),
+    "HTTP/1.1": Reader(over_a_socket(http_answer), (OSError, NotHttp), mutated_bytes(*HTTP)),
+    "HTTP/2": Reader(over_a_socket(http_2_answer), (OSError, NotHttp2, Reset), mutated_bytes(*HTTP_2)),
+    "headers of HTTP/2": Reader(hpack.decode, (hpack.BadHeaders,), mutated_bytes(*HEADERS)),
     "an endpoint": Reader(
         lambda url: addresses.parse_endpoint(url.decode("utf-8", "replace")),
         (addresses.InvalidEndpoint,),
-        altered(URL.encode(), b"https://[fe80::1%25eth0]:2379"),
+        mutated_bytes(URL.encode(), b"https://[fe80::1%25eth0]:2379"),
     ),
     "metrics": Reader(
-        lambda page: prometheus_text.samples(page, ("etcd_network_known_peers", "etcd_server_quota_backend_bytes")),
+        lambda page: prometheus_text.parse_samples(
+            page, ("etcd_network_known_peers", "etcd_server_quota_backend_bytes")
+        ),
         (),
-        altered(METRICS),
+        mutated_bytes(METRICS),
     ),
     "a message": Reader(
         lambda message: wire_format.decode(*message),
         (wire_format.Malformed,),
-        st.tuples(st.sampled_from([*wire_format.MESSAGES]), altered(MESSAGE, VERSION)),
+        st.tuples(st.sampled_from([*wire_format.MESSAGES]), mutated_bytes(MESSAGE, VERSION)),
     ),
     "whether a database was used": Reader(in_a_file(has_held_keys), (InvalidDatabase,), DATABASES),
     "what a database holds": Reader(in_a_file(read_content), (InvalidDatabase,), DATABASES),
     "the number of keys": Reader(in_a_file(verify_database), (InvalidDatabase, DamagedPage), DATABASES),
     "a changed database": Reader(in_a_file(changed), (InvalidDatabase, DamagedPage), DATABASES),
     "a log": Reader(lambda segments: read_wal(named(segments, 64)), (Damaged,), LOGS),
-    "a damaged log": Reader(lambda segment: read_wal(named([segment])), (Damaged,), altered(*LOG)),
-    "the head of a log": Reader(write_ahead_log.identity_of, (write_ahead_log.InvalidWalHeader,), altered(*LOG)),
+    "a damaged log": Reader(lambda segment: read_wal(named([segment])), (Damaged,), mutated_bytes(*LOG)),
+    "the head of a log": Reader(write_ahead_log.identity_of, (write_ahead_log.InvalidWalHeader,), mutated_bytes(*LOG)),
     "a snapshot of raft": Reader(
-        read_snapshot, (wire_format.Malformed,), altered(SNAPSHOT).map(with_checksum) | altered(with_checksum(SNAPSHOT))
+        read_snapshot,
+        (wire_format.Malformed,),
+        mutated_bytes(SNAPSHOT).map(with_checksum) | mutated_bytes(with_checksum(SNAPSHOT)),
     ),
     "the keys of version 2": Reader(
-        lambda store: [*v2_store.custom_keys(store)], (v2_store.InvalidV2Store,), altered(json.dumps(V2_STORE).encode())
+        lambda store: [*v2_store.custom_keys(store)],
+        (v2_store.InvalidV2Store,),
+        mutated_bytes(json.dumps(V2_STORE).encode()),
     ),
-    "certificates": Reader(x509.read_certificates, (x509.InvalidCertificate,), altered(CERTIFICATE)),
+    "certificates": Reader(x509.read_certificates, (x509.InvalidCertificate,), mutated_bytes(CERTIFICATE)),
     "a certificate": Reader(
-        x509.read_der, (x509.InvalidCertificate,), altered(ssl.PEM_cert_to_DER_cert(CERTIFICATE.decode()))
+        x509.read_der, (x509.InvalidCertificate,), mutated_bytes(ssl.PEM_cert_to_DER_cert(CERTIFICATE.decode()))
     ),
 }
 
@@ -295,7 +303,7 @@ OF_BYTES = {
 def test_any_bytes_are_read_or_end_in_the_documented_exception(kind):
     reader = OF_BYTES[kind]
 
-    @searched(60)
+    @fuzz_settings(60)
     @given(reader.given)
     def ends_well(content):
         with contextlib.suppress(*reader.documented):

@@ -17,7 +17,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible.utils.context_objects import CLIArgs
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Pattern, escaped
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Pattern, exact_pattern
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser import SECRETS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.deletions import deletions_text
@@ -69,17 +69,17 @@ def pasted(plan):
     return started_with(*map(os.fsdecode, words.split(b"\0")[1:-1]))
 
 
-@pytest.mark.parametrize("key", AWKWARD_KEYS, ids=lambda key: escaped(key[:12]))
+@pytest.mark.parametrize("key", AWKWARD_KEYS, ids=lambda key: exact_pattern(key[:12]))
 @pytest.mark.parametrize("wildcard", ["", "*"])
 def test_one_pattern_arrives_unchanged(key, wildcard):
-    run = pasted(plan_of(started_with(PLAYBOOK), patterns=[escaped(key) + wildcard]))
-    assert run.values == {**UNDO, f"{PREFIX}restore_keys": [escaped(key) + wildcard]}
+    run = pasted(plan_of(started_with(PLAYBOOK), patterns=[exact_pattern(key) + wildcard]))
+    assert run.values == {**UNDO, f"{PREFIX}restore_keys": [exact_pattern(key) + wildcard]}
     pattern = Pattern(*run.values[f"{PREFIX}restore_keys"])
     assert (pattern.matches(key), pattern.matches(key + b"x")) == (True, bool(wildcard))
 
 
 @pytest.mark.parametrize(
-    "patterns", [["*"], [escaped(bytes([byte])) for byte in range(256)], [*map(escaped, AWKWARD_KEYS)]]
+    "patterns", [["*"], [exact_pattern(bytes([byte])) for byte in range(256)], [*map(exact_pattern, AWKWARD_KEYS)]]
 )
 def test_a_list_of_patterns_arrives_unchanged(patterns):
     assert pasted(plan_of(started_with(PLAYBOOK), patterns=patterns)).values[f"{PREFIX}restore_keys"] == patterns

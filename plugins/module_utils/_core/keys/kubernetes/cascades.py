@@ -13,7 +13,7 @@ from collections import defaultdict
 
 from .. import bursts, commands
 from ..bursts import NEAR, SERIES, Burst
-from ..coverage import Target, cover, target_of
+from ..coverage import Target, covering_targets, target_of
 from ..groups import UNREMARKABLE, Group, summarize
 from ..patterns import printable
 from ..writes import Deletion, Mark
@@ -102,7 +102,7 @@ class Cascades:
             score *= UNREMARKABLE
         deleted_namespaces = [parts.name for parts in containers.values() if parts.resource == NAMESPACES]
         return group._replace(
-            targets=cover(targets),
+            targets=covering_targets(targets),
             score=score,
             labels=tuple(parts.label for parts in containers.values()),
             namespaces=frozenset(map(printable, namespaces)),

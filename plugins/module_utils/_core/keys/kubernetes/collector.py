@@ -18,8 +18,8 @@ from ...refusals import terms
 from ...refusals.advice import advise, in_order
 from ...refusals.refusal import Refusal
 from ..existing import Recent
-from ..patterns import Selection, escaped, printable
-from ..restore import listed
+from ..patterns import Selection, exact_pattern, printable
+from ..restore import describe_key_count
 from ..writes import Write
 from .layout import Layout, ObjectKey
 
@@ -85,7 +85,7 @@ def review(
             warnings.append(f"Accepted {refusal.code}: {refusal.message}.")
         elif not collectors or UNKNOWN in (holder, *collectors):
             warnings.append(
-                f"{listed(objects['keys'])} may have owners, and it is unknown whether kube-controller-manager has "
+                f"{describe_key_count(objects['keys'])} may have owners, and it is unknown whether kube-controller-manager has "
                 "restarted since the deletion. If it has not, its garbage collector may delete them again. In that "
                 "case, restart it and run this again."
             )
@@ -95,7 +95,7 @@ def review(
 def _not_restarted(owned: OwnedData) -> Refusal:
     return Refusal(
         codes.WOULD_BE_GARBAGE_COLLECTED,
-        f"{listed(owned['keys'])} may have owners, and kube-controller-manager has not restarted since the deletion: "
+        f"{describe_key_count(owned['keys'])} may have owners, and kube-controller-manager has not restarted since the deletion: "
         f"{printable(owned['holder'].encode())} still holds its lease. Its garbage collector remembers deleted "
         "owners, and would delete their dependents again",
         in_order(
@@ -110,7 +110,7 @@ def _not_restarted(owned: OwnedData) -> Refusal:
 
 def still_terminating(key: bytes, container: ObjectKey, is_selected: bool) -> Refusal:
     """Returns the refusal for a container that the plan would leave marked for deletion."""
-    selection = "" if is_selected else f"add {escaped(key)} to etcd_cluster_restore_keys, and "
+    selection = "" if is_selected else f"add {exact_pattern(key)} to etcd_cluster_restore_keys, and "
     return Refusal(
         codes.DELETION_IN_PROGRESS,
         f"the {container.label} is marked for deletion, so Kubernetes would delete its restored objects again",

@@ -13,7 +13,7 @@ import re
 import typing as t
 
 from ..existing import Recent
-from ..patterns import escaped, printable
+from ..patterns import exact_pattern, printable
 
 NAMESPACES = b"namespaces/"
 DEFINITIONS = b"apiextensions.k8s.io/customresourcedefinitions/"
@@ -122,13 +122,15 @@ class Layout:
 
     def patterns(self, container: ObjectKey) -> list[str]:
         """Returns the patterns for a container and its objects."""
-        root = escaped(container.root)
-        name = escaped(container.name)
-        own = f"{root}{escaped(container.resource)}{name}"
+        root = exact_pattern(container.root)
+        name = exact_pattern(container.name)
+        own = f"{root}{exact_pattern(container.resource)}{name}"
         if container.resource == DEFINITIONS:
             plural, _dot, group = name.partition(".")
             return [own, f"{root}{group}/{plural}/*"]
-        resources = sorted(escaped(resource) for parent, resource in self._resources.items if parent == container.root)
+        resources = sorted(
+            exact_pattern(resource) for parent, resource in self._resources.items if parent == container.root
+        )
         if any(resource.endswith(f"/{name}/") for resource in resources):
             # A wildcard would select the resource of that name in all namespaces.
             return [own, *(f"{root}{resource}{name}/*" for resource in resources)]

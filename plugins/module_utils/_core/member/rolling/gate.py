@@ -11,16 +11,16 @@ from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import Advice, Text, advise
 from ...refusals.quorum import (
+    check_vote_not_lost,
     describe_unhealthy,
     endpoints_remedy,
     links_remedy,
     snapshot_remedy,
-    vote_lost,
     vote_remedy,
 )
 from ...refusals.refusal import Refusal
 from ...state.model import Cluster, Member, hex_id
-from ...state.quorum import has_lost_vote, quorum_of, unhealthy_reason, without_vote
+from ...state.quorum import has_lost_vote, members_without_vote, quorum_of, unhealthy_reason
 from ..identity import Identity
 from ..suggestions import suggestion, unnamed_candidates
 
@@ -70,7 +70,7 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
         )
     peers = tuple(peer for peer in cluster.members if peer.member_id != member.member_id)
     unhealthy = describe_unhealthy(replace(cluster, members=peers))
-    peers_without_vote = [peer for peer in without_vote(cluster) if peer.member_id != member.member_id]
+    peers_without_vote = [peer for peer in members_without_vote(cluster) if peer.member_id != member.member_id]
     if peers_without_vote and before.healthy == before.voters:
         return Refusal(
             codes.WOULD_LOSE_QUORUM,
@@ -103,7 +103,7 @@ def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool =
     for member in members:
         if has_lost_vote(cluster, member):
             if as_voters:
-                return vote_lost(cluster, member)
+                return check_vote_not_lost(cluster, member)
             continue
         problem = unhealthy_reason(cluster, member)
         if not problem and as_voters and member.is_learner:

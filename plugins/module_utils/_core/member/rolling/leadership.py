@@ -8,7 +8,7 @@ from __future__ import annotations
 from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import advise
-from ...refusals.quorum import endpoints_remedy, labels, links_remedy, snapshot_remedy, vote_lost
+from ...refusals.quorum import check_vote_not_lost, endpoints_remedy, join_labels, links_remedy, snapshot_remedy
 from ...refusals.refusal import Refusal
 from ...state.model import Cluster, Member
 from ...state.projection import without_nospace
@@ -87,7 +87,7 @@ def _check_can_lead(cluster: Cluster, member: Member) -> Refusal | None:
     reason = not_ready_reason(cluster, member)
     if not reason:
         return None
-    return vote_lost(cluster, member, f"{attempt}: ") or Refusal(
+    return check_vote_not_lost(cluster, member, f"{attempt}: ") or Refusal(
         codes.MEMBER_UNHEALTHY,
         f"{attempt}: it {reason}; {before}",
         endpoints_remedy(cluster, [member])
@@ -103,7 +103,7 @@ def not_ready_reason(cluster: Cluster, member: Member) -> str:
     """Describes an unhealthy, disconnected or lagging member in a phrase that follows its name; otherwise empty."""
     unreached = cluster.disconnected_from(member.member_id)
     if unreached:
-        return f"cannot reach {labels(unreached)}"
+        return f"cannot reach {join_labels(unreached)}"
     reason = unhealthy_reason(cluster, member)
     if reason:
         return reason

@@ -21,18 +21,25 @@ from ..report.drift_findings import repair_step
 from ..run.pending import changed_parts
 from ..run.state import Run
 from ..tls.signing import signing_refusal
-from .client_use import Found, describe, how_to_restart, outdated, with_old_ca, without_endpoint
+from .client_use import (
+    ClientProcesses,
+    describe_processes,
+    how_to_restart,
+    outdated_processes,
+    processes_with_old_ca,
+    processes_without_endpoint,
+)
 from .clients import (
     client_updates,
-    endangered,
     has_clients,
-    inspected,
+    inspected_targets,
     is_draining,
     postpones_certificates,
+    processes_losing_endpoints,
     unreachable_clients,
     unsigned_clients,
 )
-from .endpoints import remaining_urls, transition
+from .endpoints import remaining_urls, url_transition
 
 _WITHOUT_CLIENTS = "To run without the clients, add -e etcd_cluster_clients=[]."
 
@@ -58,13 +65,13 @@ def _client_failure(lines: t.Sequence[str]) -> Failure | None:
 
 
 def _labels_with_outdated_files(run: Run) -> set[str]:
-    return {target["label"] for target, state in inspected(run) if state.get("changed_paths")}
+    return {target["label"] for target, state in inspected_targets(run) if state.get("changed_paths")}
 
 
-def inspected_clients(run: Run) -> Failure | None:
+def inspection_failure(run: Run) -> Failure | None:
     """Returns a failure that names each reachable client whose inspection failed, or None if the run can continue."""
     lines = []
-    for target, state in inspected(run):
+    for target, state in inspected_targets(run):
         # `check` reports these failures as findings.
         if _has_failed(state) and not run.operation.compares:
             lines.append(f"Cannot update the client {target['label']}: {state['msg']}")
@@ -79,7 +86,7 @@ def client_preflight(run: Run) -> t.Iterator[Refusal]:
         refusal = signing_refusal(run, f"certificates for the clients {unsigned}")
         yield refusal._replace(next_step=advise("{} {}", refusal.next_step, _WITHOUT_CLIENTS))
     # The role replaces the certificates of a private CA itself.
-    rejected = [target["label"] for target, state in inspected(run) if state.get("loses_trust")]
+    rejected = [target["label"] for target, state in inspected_targets(run) if state.get("loses_trust")]
     if rejected and not run.desired["private_ca"]:
         yield from _refuse_lockout(
             run,
@@ -87,15 +94,15 @@ def client_preflight(run: Run) -> t.Iterator[Refusal]:
             "Keep that CA in etcd_cluster_ca_cert until these clients have new certificates.",
         )
     if run.certificate_plan["switches_ca"]:
-        yield from reachable_clients(run)
+        yield from check_clients_ready_for_rotation(run)
     yield from _check_closing_endpoints(run)
 
 
 def _check_closing_endpoints(run: Run) -> t.Iterator[Refusal]:
     """Refuses to close client URLs if the run cannot first move the clients to URLs that stay open."""
-    url_change = transition(run)
+    url_change = url_transition(run)
     unreachable = unreachable_clients(run)
-    at_risk = endangered(run)
+    at_risk = processes_losing_endpoints(run)
     closing_text = f"this run would close {', '.join(url_change.closing)}"
     if unreachable and url_change.affects_all:
         yield from _refuse_lockout(
@@ -107,7 +114,7 @@ def _check_closing_endpoints(run: Run) -> t.Iterator[Refusal]:
     if at_risk and not url_change.lasting and not any(move["action"] == "remove" for move in run.plan["sequence"]):
         yield from _refuse_lockout(
             run,
-            f"{closing_text} before the new endpoints work, which would lock out {describe(at_risk)}",
+            f"{closing_text} before the new endpoints work, which would lock out {describe_processes(at_risk)}",
             "Serve the old and the new client URLs in one run, and remove the old ones in a second. Or stop these "
             "clients for the run.",
         )
@@ -129,17 +136,17 @@ def _update_may_restart(target: TargetData, process: ProcessData) -> bool:
     return bool(target["reload_command"] or target["manifest"]) and process["type"] != PATRONI
 
 
-def _require_restart(run: Run, processes: Found, note: str = "") -> t.Iterator[Refusal]:
+def _require_restart(run: Run, processes: ClientProcesses, note: str = "") -> t.Iterator[Refusal]:
     """Refuses to close the last endpoint of these client processes, if there are any. `note` precedes the advice."""
     if processes:
         yield from _refuse_lockout(
             run,
-            f"this run would close the last endpoint that {describe(processes)} is known to have",
+            f"this run would close the last endpoint that {describe_processes(processes)} is known to have",
             f"{note} {how_to_restart(processes)} Then run the playbook again.".lstrip(),
         )
 
 
-def connected_clients(run: Run) -> t.Iterator[Refusal]:
+def check_clients_keep_endpoint(run: Run) -> t.Iterator[Refusal]:
     """Refuses to continue if, after the clients were updated, a client process has no endpoint that stays open.
 
     A process whose endpoints are unknown counts only while endpoints are about to close.
@@ -149,24 +156,24 @@ def connected_clients(run: Run) -> t.Iterator[Refusal]:
     remaining = remaining_urls(run)
     at_risk = []
     if remaining:
-        at_risk = without_endpoint(run, inspected(run), remaining)
+        at_risk = processes_without_endpoint(run, inspected_targets(run), remaining)
     cut_off = [(target, process) for target, process in at_risk if process["endpoints"]]
     if is_draining(run):
         yield from _require_restart(run, at_risk)
     elif cut_off:
         yield from _refuse_lockout(
             run,
-            f"the members are up to date, but serve none of the endpoints of {describe(cut_off)}",
+            f"the members are up to date, but serve none of the endpoints of {describe_processes(cut_off)}",
             f"{how_to_restart(cut_off)} Then run quorum.etcd.deploy.",
         )
 
 
 def _check_handover(run: Run) -> t.Iterator[Refusal]:
     """Refuses to close endpoints if a client may not have received the remaining ones, or cannot connect to them."""
-    if transition(run).affects_all:
+    if url_transition(run).affects_all:
         for label in unreachable_clients(run):
             yield from _refuse_lockout(run, f"{label} became unreachable", "Run the playbook again when it is back.")
-    for target, state in inspected(run):
+    for target, state in inspected_targets(run):
         if state.get("tls_problem"):
             yield from _refuse_lockout(
                 run,
@@ -175,7 +182,7 @@ def _check_handover(run: Run) -> t.Iterator[Refusal]:
             )
 
 
-def unattended_clients(run: Run) -> t.Iterator[Refusal]:
+def check_client_urls_stay_open(run: Run) -> t.Iterator[Refusal]:
     """Refuses to close client URLs in a playbook that does not update the clients.
 
     A version change can do that, because the new etcd version starts with the inventory's client URLs.
@@ -184,13 +191,13 @@ def unattended_clients(run: Run) -> t.Iterator[Refusal]:
         return
     if "settings" not in changed_parts(run):
         return
-    closing = transition(run).closing
+    closing = url_transition(run).closing
     if closing:
         message = f"this run would close {', '.join(closing)}, which the managed clients may still use"
         yield from _refuse_lockout(run, message, "Run quorum.etcd.deploy first, which verifies the clients.")
 
 
-def reachable_clients(run: Run) -> t.Iterator[Refusal]:
+def check_clients_ready_for_rotation(run: Run) -> t.Iterator[Refusal]:
     """Refuses the next stage of a CA rotation if a client is unreachable, or still runs without the new CA.
 
     The preceding step has updated the files of every client that it could reach.
@@ -203,16 +210,16 @@ def reachable_clients(run: Run) -> t.Iterator[Refusal]:
             "The current stage is safe to stay in. Run the playbook again when the host is back, or remove it from "
             "etcd_cluster_clients.",
         )
-    not_restarted = with_old_ca(inspected(run))
+    not_restarted = processes_with_old_ca(inspected_targets(run))
     if not_restarted and (run.ca["stage"] == TRUSTED or run.certificate_plan["switches_ca"]):
         yield from _refuse_lockout(
             run,
-            f"{describe(not_restarted)} has not been restarted since it got the new CA",
+            f"{describe_processes(not_restarted)} has not been restarted since it got the new CA",
             f"{how_to_restart(not_restarted)} Then run the playbook again.",
         )
 
 
-def updated_clients(run: Run) -> Failure | None:
+def update_failure(run: Run) -> Failure | None:
     """Returns a failure that names each client whose update failed, or None if no update failed."""
     if not run.client_results:
         return None
@@ -234,11 +241,11 @@ def client_notes(run: Run) -> str:
         notes += [
             f"Install a new certificate for {target['label']} as client.crt and client.key in {target['dest']}: "
             f"{state['due']}."
-            for target, state in inspected(run)
+            for target, state in inspected_targets(run)
             if state.get("due")
         ]
     elif postpones_certificates(run) and run.desired["renew"] != ROTATE_CA:
-        due = {target["label"]: state["due"] for target, state in inspected(run) if state.get("due")}
+        due = {target["label"]: state["due"] for target, state in inspected_targets(run) if state.get("due")}
         notes += [
             f"{label} needs a new certificate: {reason}. Run quorum.etcd.deploy with the CA keys."
             for label, reason in {**due, **unsigned_clients(run)}.items()
@@ -249,14 +256,14 @@ def client_notes(run: Run) -> str:
 def _outdated_process_findings(run: Run) -> list[Finding]:
     """Returns one finding for each client that must be restarted to use its installed files."""
     pending = _labels_with_outdated_files(run)
-    processes_by_client: dict[str, Found] = {}
-    for target, process in outdated(run, inspected(run)):
+    processes_by_client: dict[str, ClientProcesses] = {}
+    for target, process in outdated_processes(run, inspected_targets(run)):
         # A restart helps only once the files are current.
         if target["label"] not in pending:
             processes_by_client.setdefault(target["name"], []).append((target, process))
     findings = []
     for processes in processes_by_client.values():
-        message = f"The client {describe(processes)} does not use its files."
+        message = f"The client {describe_processes(processes)} does not use its files."
         findings.append(Finding("client_outdated", message, how_to_restart(processes)))
     return findings
 
@@ -264,7 +271,7 @@ def _outdated_process_findings(run: Run) -> list[Finding]:
 def client_findings(run: Run) -> list[Finding]:
     """Returns the problems with the files and processes of all managed clients, for the `check` playbook."""
     findings: list[Finding] = []
-    for target, state in inspected(run):
+    for target, state in inspected_targets(run):
         findings.extend(_target_findings(run, target, state))
     return findings + _outdated_process_findings(run)
 

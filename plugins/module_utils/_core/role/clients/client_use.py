@@ -13,12 +13,14 @@ from ..run.state import Run
 from .endpoints import served_now
 
 # Each target with its result of the last inspection.
-States = t.Sequence[t.Tuple[TargetData, ClientState]]
+TargetStates = t.Sequence[t.Tuple[TargetData, ClientState]]
 # Each target with one of its processes.
-Found = t.List[t.Tuple[TargetData, ProcessData]]
+ClientProcesses = t.List[t.Tuple[TargetData, ProcessData]]
 
 
-def _affected_processes(states: States, is_affected: t.Callable[[ClientState, ProcessData], bool]) -> Found:
+def _affected_processes(
+    states: TargetStates, is_affected: t.Callable[[ClientState, ProcessData], bool]
+) -> ClientProcesses:
     """Returns the client processes for which `is_affected` is true, each with its client.
 
     Several clients on a host may report the same process. It belongs to the client that recognizes its program. If no
@@ -28,7 +30,7 @@ def _affected_processes(states: States, is_affected: t.Callable[[ClientState, Pr
     for target, state in states:
         for process in state.get("processes", ()):
             claims_by_process.setdefault((target["host"], process["pid"]), []).append((target, state, process))
-    affected: Found = []
+    affected: ClientProcesses = []
     for claims in claims_by_process.values():
         recognized = [(target, state, process) for target, state, process in claims if process["type"] != GENERIC]
         owners = recognized or claims
@@ -55,18 +57,18 @@ def _known_urls(run: Run, process: ProcessData) -> set[str]:
     return urls
 
 
-def without_endpoint(run: Run, states: States, urls: t.AbstractSet[str]) -> Found:
+def processes_without_endpoint(run: Run, states: TargetStates, urls: t.AbstractSet[str]) -> ClientProcesses:
     """Returns the client processes that are not known to have any of these URLs."""
     return _affected_processes(states, lambda _state, process: not _known_urls(run, process) & urls)
 
 
-def with_old_ca(states: States) -> Found:
+def processes_with_old_ca(states: TargetStates) -> ClientProcesses:
     """Returns the client processes that need a restart to load their new CA bundle."""
     # Patroni reads its CAs for each new connection.
     return _affected_processes(states, lambda _state, process: process["has_old_ca"] and process["type"] != PATRONI)
 
 
-def outdated(run: Run, states: States) -> Found:
+def outdated_processes(run: Run, states: TargetStates) -> ClientProcesses:
     """Returns the client processes that do not use their installed endpoints or CA bundle."""
 
     def is_outdated(state: ClientState, process: ProcessData) -> bool:
@@ -82,7 +84,7 @@ def outdated(run: Run, states: States) -> Found:
     return _affected_processes(with_endpoints, is_outdated)
 
 
-def describe(processes: Found) -> str:
+def describe_processes(processes: ClientProcesses) -> str:
     """Returns a comma-separated list of the clients, each with the name, PID and endpoints of its first process."""
     descriptions: dict[str, str] = {}
     for target, process in processes:
@@ -92,7 +94,7 @@ def describe(processes: Found) -> str:
     return ", ".join(descriptions.values())
 
 
-def how_to_restart(processes: Found) -> str:
+def how_to_restart(processes: ClientProcesses) -> str:
     """Returns instructions for restarting these client processes safely."""
     patroni_dirs = sorted({target["dest"] for target, process in processes if process["type"] == PATRONI})
     steps = [

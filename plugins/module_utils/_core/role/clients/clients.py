@@ -17,9 +17,9 @@ from ...records.discovery import Data
 from ...refusals.refusal import WOULD_LOCK_OUT_CLIENTS
 from ..run.state import Run
 from ..tls.host_certificates import ca_bundle
-from ..tls.signing import cannot_sign, keeps_trust, own_bundles
-from .client_use import Found, outdated, without_endpoint
-from .endpoints import address_of, client_endpoints, transition
+from ..tls.signing import cannot_sign, installed_bundles, keeps_installed_cas
+from .client_use import ClientProcesses, outdated_processes, processes_without_endpoint
+from .endpoints import address_of, client_endpoints, url_transition
 
 # Long enough to see a client that connects for each request, and to tell a connection that a member rejects.
 _WATCH_SECONDS = 2
@@ -49,7 +49,7 @@ def has_clients(run: Run) -> bool:
     return bool(run.options.get("clients") and managed_clients(run))
 
 
-def inspected(run: Run) -> list[tuple[TargetData, ClientState]]:
+def inspected_targets(run: Run) -> list[tuple[TargetData, ClientState]]:
     """Returns each client on each of its hosts, with the result of its last inspection. Empty before the first."""
     targets = client_targets(run)
     if not run.client_states:
@@ -58,23 +58,23 @@ def inspected(run: Run) -> list[tuple[TargetData, ClientState]]:
 
 
 def unreachable_clients(run: Run) -> list[str]:
-    return [target["label"] for target, state in inspected(run) if state.get("unreachable")]
+    return [target["label"] for target, state in inspected_targets(run) if state.get("unreachable")]
 
 
-def endangered(run: Run) -> Found:
+def processes_losing_endpoints(run: Run) -> ClientProcesses:
     """Returns the client processes whose last endpoint the plan may close."""
-    url_change = transition(run)
+    url_change = url_transition(run)
     if not url_change.closing:
         return []
-    return without_endpoint(run, inspected(run), url_change.after)
+    return processes_without_endpoint(run, inspected_targets(run), url_change.after)
 
 
 def needs_handover(run: Run) -> bool:
     """Returns whether the clients must be moved to endpoints that stay open before any member changes."""
-    url_change = transition(run)
+    url_change = url_transition(run)
     if not url_change.lasting:
         return False
-    may_lock_out = url_change.affects_all or bool(endangered(run))
+    may_lock_out = url_change.affects_all or bool(processes_losing_endpoints(run))
     return may_lock_out and not run.desired["read_only"]
 
 
@@ -98,11 +98,11 @@ def _changes_certificates(run: Run) -> bool:
 
 def _client_ca_bundle(run: Run) -> str:
     """Returns the CA bundle to install for the clients, or an empty string if they keep their current bundle."""
-    if run.desired["host_certificates"] or not (run.operation.compares or keeps_trust(run)):
+    if run.desired["host_certificates"] or not (run.operation.compares or keeps_installed_cas(run)):
         return ca_bundle(run, "ca")
     installed = set()
     for host, observed in run.reachable.items():
-        bundles = own_bundles(run.of(host), observed)
+        bundles = installed_bundles(run.of(host), observed)
         # The first bundle is for client connections.
         if bundles and bundles[0]:
             installed.add(bundles[0])
@@ -159,7 +159,7 @@ def access_request(run: Run) -> Data | None:
 
 def _seconds_to_watch(run: Run, target: TargetData) -> int:
     """Returns how long to watch for the client's connections to etcd."""
-    needs_connections = run.operation.compares or is_draining(run) or transition(run).closing
+    needs_connections = run.operation.compares or is_draining(run) or url_transition(run).closing
     # Other types of client are recognized by their program, without waiting for a connection.
     if needs_connections and target["type"] == GENERIC:
         return _WATCH_SECONDS
@@ -189,7 +189,7 @@ def postpones_certificates(run: Run) -> bool:
     has_read_cas = run.maybe_checked is not None and _changes_certificates(run)
     if not has_read_cas:
         return False
-    return keeps_trust(run) or (cannot_sign(run) and run.ca["exists"])
+    return keeps_installed_cas(run) or (cannot_sign(run) and run.ca["exists"])
 
 
 def unsigned_clients(run: Run) -> dict[str, str]:
@@ -197,7 +197,7 @@ def unsigned_clients(run: Run) -> dict[str, str]:
     if not postpones_certificates(run):
         return {}
     reasons = {}
-    for target, state in inspected(run):
+    for target, state in inspected_targets(run):
         if state.get("loses_trust"):
             reasons[target["label"]] = "the members do not trust its CA"
         elif state.get("due") and not state.get("can_wait"):
@@ -217,9 +217,9 @@ def client_updates(run: Run) -> list[Update]:
     # A client that may lose its last endpoint is reloaded even with current files: its reload command may have changed.
     forced = set()
     if run.handover:
-        forced = {target["label"] for target, _process in endangered(run)}
-    only_urgent = run.handover and not transition(run).affects_all
-    for target, state in inspected(run):
+        forced = {target["label"] for target, _process in processes_losing_endpoints(run)}
+    only_urgent = run.handover and not url_transition(run).affects_all
+    for target, state in inspected_targets(run):
         if target["label"] in skipped or (run.operation.removes_member and not state["installed"]):
             continue
         update: Update = {
@@ -256,9 +256,9 @@ def client_accounts(run: Run) -> list[Data]:
 
 def clients_need_work(run: Run) -> bool:
     """Returns whether any client needs an update, or has a problem that the run must report."""
-    states = inspected(run)
+    states = inspected_targets(run)
     has_problem = any(state.get("unreachable") or state.get("due") for _target, state in states)
-    needs_attention = outdated(run, states) or has_problem
+    needs_attention = outdated_processes(run, states) or has_problem
     return bool(client_updates(run) or needs_attention or unsigned_clients(run))
 
 
@@ -278,7 +278,7 @@ def client_phase(run: Run) -> str:
 
 def trusts_old_ca(run: Run) -> bool:
     """Returns whether any client has not finished the last stage of a CA rotation."""
-    for target, state in inspected(run):
+    for target, state in inspected_targets(run):
         if not state.get("installed"):
             continue
         if state["interrupted"] or f"{target['dest']}/{CA_FILE}" in state["changed_paths"]:

@@ -84,7 +84,7 @@ def client_endpoints(run: Run) -> list[str]:
     if run.maybe_move:
         return list(run.move["endpoints"])
     if run.handover:
-        return transition(run).lasting
+        return url_transition(run).lasting
     return _final_endpoints(run)
 
 
@@ -137,7 +137,7 @@ def remaining_urls(run: Run) -> set[str]:
     return _served_urls(run, client_endpoints(run), is_deployed=True)
 
 
-class Transition(t.NamedTuple):
+class UrlTransition(t.NamedTuple):
     """The client URLs that work before and after a plan. `lasting` has the final endpoints that work throughout."""
 
     before: t.AbstractSet[str]
@@ -161,13 +161,13 @@ class Transition(t.NamedTuple):
         return closes_scheme or not self.lasting
 
 
-def transition(run: Run) -> Transition:
+def url_transition(run: Run) -> UrlTransition:
     """Returns the client URLs that work before, after and throughout the plan. All are empty if nothing is planned."""
     if run.operation.uses_member_list or not run.plan["plan"]:
-        return Transition(set(), set(), [])
+        return UrlTransition(set(), set(), [])
     # The URLs of a member that is down no longer work, so its repair closes nothing.
     serving = [member for member in run.plan["members"] if member["healthy"] or member["name"] in run.plan["connected"]]
     before = served_now(run, voter_endpoints(run, serving))
     final = _final_endpoints(run)
     after = _served_urls(run, final, is_deployed=True)
-    return Transition(before, after, lasting=[url for url in final if url in before])
+    return UrlTransition(before, after, lasting=[url for url in final if url in before])

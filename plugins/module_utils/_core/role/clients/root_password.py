@@ -14,7 +14,7 @@ from ...refusals import terms
 from ...refusals.advice import PLAYBOOK, Text, wording
 from ...refusals.refusal import Refusal
 from ...rollout.limit import needs_all_hosts
-from ..identity.host_history import identification
+from ..identity.host_history import identify_group
 from ..run.state import Run, is_foreign, unique
 
 # The errors that the right password would solve.
@@ -36,7 +36,7 @@ def is_reset_confirmed(run: Run) -> bool:
 def is_reset_requested(run: Run) -> bool:
     """Returns whether the user asks a deployment to reset the root password of an existing cluster."""
     is_accepted = run.operation.reconciles and codes.ROOT_PASSWORD_LOST in run.options["accept"]
-    return bool(is_accepted and run.root_password and identification(run).current)
+    return bool(is_accepted and run.root_password and identify_group(run).current)
 
 
 def reset_command(run: Run, playbook: str = "deploy") -> str:
@@ -60,7 +60,7 @@ def check_reset(run: Run) -> t.Iterator[Refusal]:
             f"{reset_command(run)}.",
         )
     elif run.excluded:
-        yield needs_all_timers()
+        yield limited_password_change_refusal()
 
 
 def _reset_refusal(reason: str, step: str) -> Refusal:
@@ -68,7 +68,7 @@ def _reset_refusal(reason: str, step: str) -> Refusal:
     return Refusal(codes.ROOT_PASSWORD_LOST, message, step, binding=True)
 
 
-def needs_all_timers() -> Refusal:
+def limited_password_change_refusal() -> Refusal:
     """Returns the refusal to change the root password while --limit excludes hosts, whose timers also need it."""
     return needs_all_hosts("the timers of all hosts need the new root password")
 
@@ -76,7 +76,7 @@ def needs_all_timers() -> Refusal:
 def reset_request(run: Run) -> Data:
     """Returns the options of the root_password_reset module, which logs in with a short-lived certificate."""
     issued = run.root_certificate
-    cluster = identification(run).current
+    cluster = identify_group(run).current
     # These are the members' own URLs, because a proxy in etcd_cluster_endpoints would not pass the certificate on.
     endpoints = []
     for host in run.hosts:

@@ -9,7 +9,7 @@ import shlex
 import typing as t
 
 from ...keys.kubernetes.collector import PREPARATION
-from ...keys.restore import count_text, listed
+from ...keys.restore import count_text, describe_key_count
 from ...options.command_line import extra_variable
 from ...output.lines import table, wrap
 from ...records.keys import DeletionData, HiddenData, SearchData
@@ -86,12 +86,12 @@ def _group_caveats(group: DeletionData, groups: t.Sequence[DeletionData]) -> t.I
         return
     if group["pending"]["count"]:
         yield (
-            f"Marked for deletion, and waiting for finalizers: {listed(group['pending'])}. To rescue such objects, add "
+            f"Marked for deletion, and waiting for finalizers: {describe_key_count(group['pending'])}. To rescue such objects, add "
             "-e etcd_cluster_accept=keys_differ."
         )
     if group["newer"]["count"]:
         yield (
-            f'The last write to {listed(group["newer"])} came after "Stop at", and does not return. To find its entry, '
+            f'The last write to {describe_key_count(group["newer"])} came after "Stop at", and does not return. To find its entry, '
             "select the key with --check."
         )
     for number, earlier in enumerate(groups, 1):

@@ -49,10 +49,10 @@ _OUTCOMES = {
 NOTHING: Disposal = {"found": {}, "fates": {}, "suffix": "", "takes_backup": False, "backup_host": "", "revisions": []}
 
 # The result of member_data, by inventory hostname.
-Found = t.Mapping[str, StoredData]
+DataByHost = t.Mapping[str, StoredData]
 
 
-class Live(t.NamedTuple):
+class LiveCluster(t.NamedTuple):
     """A cluster with quorum. It is queried after the hosts are read, so that no replica is ahead of it."""
 
     cluster_id: str
@@ -64,13 +64,15 @@ def affected_hosts(run: Run) -> list[str]:
     """Returns the hosts whose data the operation discards."""
     wiping = [host_run for host_run in run.everywhere if host_run.options.get("wipe_stale_data")]
     if run.operation.removes_cluster:
-        return [host_run.host for host_run in wiping if uninstall.is_concerned(host_run)]
+        return [host_run.host for host_run in wiping if uninstall.applies_to_host(host_run)]
     if run.operation.removes_member:
         return [host_run.host for host_run in wiping if host_run.member_name == run.options["member"]]
     return [run.host_of[move["member"]["name"]] for move in run.plan["plan"] if move["action"] in ("wipe", "restore")]
 
 
-def decide(run: Run, found: Found, live: Live | None, time: str, new_cluster_id: str = "") -> Disposal:
+def decide_disposal(
+    run: Run, found: DataByHost, live: LiveCluster | None, time: str, new_cluster_id: str = ""
+) -> Disposal:
     """Decides whether the data found on each host is deleted or kept, and whether a backup is taken first.
 
     `live` is None without a cluster that has quorum. `time` goes into the names of the directories that are kept.
@@ -103,7 +105,7 @@ def _promises_backup(run: Run) -> bool:
     return run.operation.backs_up_first and run.options["backup_before_change"]
 
 
-def _fate(run: Run, data: StoredData, all_discarded: Found, live: Live | None) -> str:
+def _fate(run: Run, data: StoredData, all_discarded: DataByHost, live: LiveCluster | None) -> str:
     """Returns what happens to one host's data, as a key of `_OUTCOMES`."""
     if run.operation.restores:
         return REPLACED
@@ -114,7 +116,7 @@ def _fate(run: Run, data: StoredData, all_discarded: Found, live: Live | None) -
     return SET_ASIDE
 
 
-def _fate_on_uninstall(run: Run, data: StoredData, all_discarded: Found, live: Live | None) -> str:
+def _fate_on_uninstall(run: Run, data: StoredData, all_discarded: DataByHost, live: LiveCluster | None) -> str:
     """Returns whether `uninstall` sets a host's data aside, or deletes it with (BACKED_UP) or without a backup."""
     if live:
         belongs_to_cluster = _is_replica(data, live)
@@ -132,7 +134,7 @@ def _fate_on_uninstall(run: Run, data: StoredData, all_discarded: Found, live: L
     return SET_ASIDE
 
 
-def remaining_hosts(run: Run, discarded: t.Container[str], live: Live) -> list[str]:
+def remaining_hosts(run: Run, discarded: t.Container[str], live: LiveCluster) -> list[str]:
     """Returns the hosts that have the data of a current member, except the `discarded` hosts."""
     hosts = []
     for host, observed in run.reachable.items():
@@ -161,7 +163,7 @@ def replica_fate(discarded: Copy, remaining: t.Iterable[Copy]) -> str:
     return DIFFERENT
 
 
-def _is_replica(data: StoredData, live: Live) -> bool:
+def _is_replica(data: StoredData, live: LiveCluster) -> bool:
     """Returns whether a host's data belongs to the running cluster, and is not ahead of it."""
     # A cluster that was created again at the same addresses has the same IDs, so the revision is compared too.
     if (data["revision"] or 0) > live.revision:
@@ -182,7 +184,7 @@ def _uninstall_has_begun_wipe(run: Run) -> bool:
     return has_marker and _uninstall_has_stopped_cluster(run)
 
 
-def _backup_host(run: Run, candidates: Found) -> str:
+def _backup_host(run: Run, candidates: DataByHost) -> str:
     """Returns the host with the newest data if `uninstall` must back up a data directory, or else an empty string.
 
     That is needed if an earlier `uninstall` has stopped the cluster: it may have taken no backup, or one before the
@@ -193,7 +195,7 @@ def _backup_host(run: Run, candidates: Found) -> str:
     return max(candidates, key=lambda host: candidates[host]["revision"] or 0, default="")
 
 
-def planned(run: Run) -> Disposal:
+def decided_disposal(run: Run) -> Disposal:
     """Returns what the run has decided about the data that it discards, or NOTHING if it has made no decision."""
     if run.operation.removes_member or run.operation.removes_cluster:
         return run.disposal or NOTHING
@@ -202,7 +204,7 @@ def planned(run: Run) -> Disposal:
     return NOTHING
 
 
-def may_continue(run: Run, is_saved: bool, code: str) -> bool:
+def may_continue_after_failed_backup(run: Run, is_saved: bool, code: str) -> bool:
     """Returns whether the run may continue after its backup has failed with the error `code`.
 
     `is_saved` is whether a snapshot was saved despite the failure.
@@ -214,7 +216,7 @@ def may_continue(run: Run, is_saved: bool, code: str) -> bool:
     return is_saved or code in (codes.SNAPSHOT_DAMAGED, codes.NO_QUORUM) or not has_quorum(run.plan)
 
 
-def v2_keys(run: Run, data_by_host: Found) -> str:
+def v2_keys_text(run: Run, data_by_host: DataByHost) -> str:
     """Returns a phrase that names the v2 keys in the hosts' data, or an empty string if there are none."""
     keys: set[str] = set()
     for data in data_by_host.values():
@@ -235,10 +237,10 @@ def _serves_v2(run: Run) -> bool:
 def _lost_v2_keys_text(run: Run, disposal: Disposal) -> str:
     """Returns a phrase that names the v2 keys that are lost with the discarded data, or an empty string for none."""
     hosts = (host for host, fate in disposal["fates"].items() if fate not in (REPLICA, UNREADABLE, *_KEPT))
-    return v2_keys(run, {host: disposal["found"][host] for host in hosts})
+    return v2_keys_text(run, {host: disposal["found"][host] for host in hosts})
 
 
-def check_consent(run: Run, disposal: Disposal) -> t.Iterator[Refusal]:
+def check_v2_key_loss(run: Run, disposal: Disposal) -> t.Iterator[Refusal]:
     """Refuses to discard v2 keys, unless the user has accepted their loss."""
     keys = _lost_v2_keys_text(run, disposal)
     if keys and codes.V2_KEYS not in run.options["accept"]:
@@ -253,7 +255,7 @@ def check_consent(run: Run, disposal: Disposal) -> t.Iterator[Refusal]:
         )
 
 
-def missing_backup(run: Run, disposal: Disposal, cause: str) -> str:
+def missing_backup_text(run: Run, disposal: Disposal, cause: str) -> str:
     """Returns the warning that a restore takes no backup first, with the places where the old data is kept."""
     places = ", ".join(f"{run.of(host).options['data_dir']} on {host}" for host in disposal["fates"])
     kept = ""
@@ -265,7 +267,7 @@ def missing_backup(run: Run, disposal: Disposal, cause: str) -> str:
 def warnings(run: Run, disposal: Disposal) -> t.Iterator[str]:
     """Yields a warning if data is discarded without the expected backup, and one if v2 keys are lost."""
     if _promises_backup(run) and disposal["fates"] and not disposal["takes_backup"]:
-        yield missing_backup(run, disposal, "it has no quorum, or cannot be queried")
+        yield missing_backup_text(run, disposal, "it has no quorum, or cannot be queried")
     keys = _lost_v2_keys_text(run, disposal)
     if keys:
         yield f"This run loses {keys}. No snapshot contains them."

@@ -91,7 +91,7 @@ def _is_between_renames(host: Run, cluster_id: str) -> bool:
     return has_only_staged_data and has_set_aside and bool(records) and records[0]["cluster_id"] == cluster_id
 
 
-def copies(run: Run, sha256: str) -> t.Iterator[tuple[str, str]]:
+def result_locations(run: Run, sha256: str) -> t.Iterator[tuple[str, str]]:
     """Yields each host and path that may have the replayed snapshot with this checksum."""
     for host in run.everywhere:
         for saved in host.logs["earlier"]["saved"]:
@@ -102,7 +102,7 @@ def copies(run: Run, sha256: str) -> t.Iterator[tuple[str, str]]:
         yield host.host, host.desired["snapshot_copy"]
 
 
-def result_lost(cluster_id: str) -> Refusal:
+def lost_result_refusal(cluster_id: str) -> Refusal:
     return Refusal(
         codes.SNAPSHOT_MISSING,
         f"the restore of the cluster {cluster_id} was interrupted, and no host has an intact copy of its snapshot",

@@ -29,7 +29,7 @@ def _membership_before_removal(run: Run) -> Membership:
     return run.plan
 
 
-def leaving(run: Run) -> MemberIdentity:
+def member_to_remove(run: Run) -> MemberIdentity:
     """Returns the member that etcd_cluster_member selects by name or ID.
 
     If an earlier run has removed the member, the result has only a name.
@@ -50,7 +50,7 @@ def leaving_host(run: Run) -> str:
 
     A host outside the group is matched only by its name, so the caller must verify that it has the member.
     """
-    member = leaving(run)
+    member = member_to_remove(run)
     if run.options["member"] in run.host_of:
         if run.operation.removes_member:
             return run.host_of[run.options["member"]]
@@ -72,7 +72,7 @@ def hosts_in_group(run: Run) -> list[str]:
     """Returns the hosts that `remove` leaves in the inventory group without a member, including unreachable ones."""
     if run.options["member"] in run.host_of:
         return [run.host_of[run.options["member"]]]
-    removed = leaving(run)
+    removed = member_to_remove(run)
     members = _membership_before_removal(run).get("members", ())
     remaining = [member for member in members if member["id"] != removed["id"]]
     hosts = []
@@ -102,10 +102,10 @@ def own_instance(run: Run, discovery: Discovery) -> InstanceData:
     return InstanceData()
 
 
-def has_left(run: Run, host: str, instance: InstanceData, data: StoredData) -> bool:
+def belongs_to_removed_member(run: Run, host: str, instance: InstanceData, data: StoredData) -> bool:
     """Returns whether the host's files belong to the removed member, and not to a current member or another cluster."""
     cluster = _membership_before_removal(run)
-    removed = leaving(run)
+    removed = member_to_remove(run)
     if data["cluster_id"] not in (None, cluster.get("cluster_id")):
         return False
     remaining_ids = {listed["id"] for listed in cluster.get("members", ())} - {removed["id"]}

@@ -10,7 +10,7 @@ import typing as t
 from ...keys import restore as keys
 from ...keys.kubernetes import collector
 from ...keys.patterns import patterns_text
-from ...keys.restore import SHOWN_NAMES, count_text, first_names, listed
+from ...keys.restore import SHOWN_NAMES, count_text, describe_key_count, first_names
 from ...output.lines import wrap
 from ...records.keys import Outcomes
 from ...records.snapshots import HostFile
@@ -18,7 +18,7 @@ from ...refusals import refusal as codes
 from ...refusals.failure import VERIFICATION_FAILED, Failure
 from ...refusals.refusal import Refusal
 from ..run.group import can_connect, query_host
-from ..run.reachability import connected
+from ..run.reachability import connected_hosts
 from ..run.state import Run
 
 WITHOUT_LIST = "Without a WAL, you can still copy keys from the backup itself: set\netcd_cluster_restore_keys.\n"
@@ -33,7 +33,7 @@ _PLANNED = {
 
 def check_same_selection(run: Run) -> t.Iterator[Refusal]:
     """Refuses etcd_cluster_restore_keys if it differs between hosts. A host without it would begin a full restore."""
-    hosts = list(connected(run))
+    hosts = list(connected_hosts(run))
     selections = {tuple(host.options.get("restore_keys", ())) for host in hosts}
     if len(selections) > 1 and any(host.operation.copies_keys for host in hosts):
         message = "etcd_cluster_restore_keys differs between the hosts of the group"
@@ -97,33 +97,33 @@ def planned_notes(run: Run) -> t.Iterator[str]:
     accepted = ",".join([*run.options["accept"], codes.KEYS_DIFFER])
     if keys.TERMINATING in planned:
         yield (
-            f"Kubernetes is still deleting {listed(planned[keys.TERMINATING])}. To keep such an object, add "
+            f"Kubernetes is still deleting {describe_key_count(planned[keys.TERMINATING])}. To keep such an object, add "
             f"-e etcd_cluster_accept={accepted}."
         )
     if keys.DIFFERENT in planned:
         yield (
-            f"The cluster keeps another value for {listed(planned[keys.DIFFERENT])}. Only if such a value is wrong, "
+            f"The cluster keeps another value for {describe_key_count(planned[keys.DIFFERENT])}. Only if such a value is wrong, "
             f"select its key and add -e etcd_cluster_accept={accepted} to overwrite it."
         )
     if keys.LEASE_GONE in planned:
-        yield f"The lease is gone for {listed(planned[keys.LEASE_GONE])}. Its client must write such a key again."
+        yield f"The lease is gone for {describe_key_count(planned[keys.LEASE_GONE])}. Its client must write such a key again."
 
 
 def written_notes(run: Run) -> t.Iterator[str]:
     """Yields the summary's notes on the selected keys that expired, or that clients changed, during the restore."""
     written = run.written_keys["outcomes"]
     if keys.LEASE_GONE in written:
-        yield f"Skipped {listed(written[keys.LEASE_GONE])}, whose lease has ended since the plan."
+        yield f"Skipped {describe_key_count(written[keys.LEASE_GONE])}, whose lease has ended since the plan."
     if keys.CHANGED_SINCE_PLAN in written:
-        yield f"Skipped {listed(written[keys.CHANGED_SINCE_PLAN])}, which clients have written in the meantime."
+        yield f"Skipped {describe_key_count(written[keys.CHANGED_SINCE_PLAN])}, which clients have written in the meantime."
     if keys.CHANGED_AGAIN in written:
         yield (
-            f"After the restore, clients have changed or deleted {listed(written[keys.CHANGED_AGAIN])}. The same "
+            f"After the restore, clients have changed or deleted {describe_key_count(written[keys.CHANGED_AGAIN])}. The same "
             "command with --check shows the present state."
         )
     if keys.GONE in written:
         yield (
-            f"Gone again after some seconds: {listed(written[keys.GONE], SHOWN_NAMES)}. Unless their clients consume "
+            f"Gone again after some seconds: {describe_key_count(written[keys.GONE], SHOWN_NAMES)}. Unless their clients consume "
             "or replace such keys, stop what deletes them, and run this again."
         )
 
@@ -137,7 +137,7 @@ def size_failure(written: Outcomes) -> Failure | None:
     """Returns a failure if etcd has rejected restored keys as too large, and otherwise None."""
     if keys.TOO_LARGE not in written:
         return None
-    message = f"etcd has rejected {listed(written[keys.TOO_LARGE])} as too large. The other planned writes are done"
+    message = f"etcd has rejected {describe_key_count(written[keys.TOO_LARGE])} as too large. The other planned writes are done"
     return Failure(VERIFICATION_FAILED, message, "Raise max-request-bytes on the members, and run this again.")
 
 
@@ -145,7 +145,7 @@ def loss_failure(written: Outcomes) -> Failure | None:
     """Returns a failure if Kubernetes has deleted or replaced restored objects, and otherwise None."""
     if keys.OBJECT_LOST not in written:
         return None
-    lost = listed(written[keys.OBJECT_LOST], SHOWN_NAMES)
+    lost = describe_key_count(written[keys.OBJECT_LOST], SHOWN_NAMES)
     message = f"after the restore, Kubernetes has deleted, replaced or begun to delete {lost}"
     return Failure(VERIFICATION_FAILED, message, collector.AFTER_LOSS)
 

@@ -19,7 +19,7 @@ from ...state.times import unix_time
 from ..run.state import Run
 
 
-def origin(run: Run) -> ReplayOrigin:
+def replay_origin(run: Run) -> ReplayOrigin:
     """Returns what identifies this WAL replay: the backup's checksum and etcd_cluster_restore_until."""
     return {"sha256": run.snapshot["snapshot"]["sha256"], "until": run.options["restore_until"]}
 
@@ -35,7 +35,7 @@ def wanted_backup(run: Run) -> Wanted:
     )
 
 
-def needs_controller(run: Run) -> Refusal:
+def needs_controller_refusal(run: Run) -> Refusal:
     return Refusal(
         codes.WAL_INCOMPLETE,
         f"the increments beside an encrypted or packed backup cannot be read on {run.source['host']}",
@@ -43,13 +43,13 @@ def needs_controller(run: Run) -> Refusal:
     )
 
 
-def choose(run: Run, bundle: Bundle | None = None) -> Choice | Refusal:
+def choose_source(run: Run, bundle: Bundle | None = None) -> Choice | Refusal:
     """Selects the last Raft entry to replay and the hosts that can provide it, or refuses if entries are missing.
 
     `bundle` has the backup's increments from the WAL archive, if there are any.
     """
     archive = bundle["archive"] if bundle else None
-    until = target.resolve(run.options["restore_until"], archive)
+    until = target.resolve_restore_target(run.options["restore_until"], archive)
     if isinstance(until, Refusal):
         return until
     choice = choose_logs(run, until, archive)
@@ -77,7 +77,7 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     archived = []
     if archive and archive["is_related"]:
         archived = [Candidate(host.host, NO_LOG, archive["last_index"]) for host in run.everywhere]
-    choice = point_in_time.choose(backup, logs, until, again, archived)
+    choice = point_in_time.choose_replay(backup, logs, until, again, archived)
     if isinstance(choice, Refusal):
         return choice
     candidates = choice.candidates
@@ -89,7 +89,7 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     return choice._replace(candidates=ordered)
 
 
-def for_replay(choice: Choice) -> Choice:
+def preferring_archive(choice: Choice) -> Choice:
     """Returns the choice without the members' WALs if the archive alone has the last entry to replay.
 
     A search for deletions must use the original choice, because the later deletions are only in the WALs.

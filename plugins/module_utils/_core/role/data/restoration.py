@@ -16,13 +16,13 @@ from ...refusals import terms
 from ...refusals.advice import PLAYBOOK, advise, wording
 from ...refusals.failure import CLIENT_FAILED, Failure
 from ...refusals.refusal import Refusal
-from ..clients.clients import client_targets, inspected
+from ..clients.clients import client_targets, inspected_targets
 from ..clients.root_password import is_reset_confirmed
 from ..install.files import recovery_marker
 from ..report import drift_findings
 from ..run.state import Run
 from ..tls.certificates import planned_certificates
-from .disposal import Found, planned
+from .disposal import DataByHost, decided_disposal
 
 _DISABLED = "Authentication is disabled, as in the restored data, so every client has full access."
 _LABELS = ("", "Time", "Cluster", "Revision", "Keys", "Authentication")
@@ -47,7 +47,7 @@ class Column(t.NamedTuple):
         return ["unknown" if value is None else str(value) for value in values]
 
 
-def newest_host(data_by_host: Found) -> str:
+def newest_host(data_by_host: DataByHost) -> str:
     """Returns the host whose data has the highest revision, or an empty string if no host has data."""
     with_data = [host for host, data in data_by_host.items() if data["directories"]]
     return max(with_data, key=lambda host: data_by_host[host]["revision"] or 0, default="")
@@ -136,7 +136,7 @@ def plan_without_moves(run: Run, membership: Membership) -> PlanData:
 
 def access_failure(run: Run) -> Failure | None:
     """Returns a failure that names each client that cannot read the restored data, or None if there is none."""
-    failed = [(target, state) for target, state in inspected(run) if state.get("access_problem")]
+    failed = [(target, state) for target, state in inspected_targets(run) if state.get("access_problem")]
     if not failed:
         return None
     lines = (
@@ -152,7 +152,7 @@ def authentication_steps(run: Run) -> t.Iterator[str]:
     """Yields advice for the summary if a restore has left authentication disabled, although it should be enabled."""
     if run.root_password:
         step = drift_findings.enabling_step(run)
-    elif run.restored and not run.restored["authentication"] and _had_authentication(planned(run)):
+    elif run.restored and not run.restored["authentication"] and _had_authentication(decided_disposal(run)):
         if run.desired["is_foreign"]:
             step = "Enable it again with the tool that manages the cluster."
         else:

@@ -14,7 +14,7 @@ from ...refusals import terms
 from ...refusals.advice import advise
 from ...refusals.refusal import Refusal
 from ...state.peer_urls import addresses
-from ..run.reachability import connected
+from ..run.reachability import connected_hosts
 from ..run.state import Run
 
 CONTROLLER = "controller"
@@ -35,10 +35,10 @@ def searched_hosts(run: Run) -> list[Run]:
     if run.operation.copies_keys:
         # A key restore has inspected the hosts, and continues without the unreachable ones.
         return run.everywhere
-    return list(connected(run))
+    return list(connected_hosts(run))
 
 
-def holders(listings: t.Mapping[str, Listing]) -> list[tuple[str, FoundFile]]:
+def hosts_with_snapshot(listings: t.Mapping[str, Listing]) -> list[tuple[str, FoundFile]]:
     """Returns each host that has the snapshot file to restore, with that file. The preferred host comes first.
 
     Version 0.4.0 saved the result of a replay under the name of its backup, so a backup precedes such a result.
@@ -62,7 +62,7 @@ def choice_warnings(path: str, copies: t.Sequence[tuple[str, FoundFile]]) -> t.I
         )
 
 
-def no_snapshot(run: Run, on_controller: Listing, on_hosts: t.Mapping[str, Listing]) -> Refusal:
+def no_snapshot_refusal(run: Run, on_controller: Listing, on_hosts: t.Mapping[str, Listing]) -> Refusal:
     """Returns the refusal for a restore whose snapshot is missing or not named, with a list of the available backups.
 
     `on_hosts` has the backup listing of each reachable host.

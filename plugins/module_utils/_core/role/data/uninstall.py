@@ -40,7 +40,7 @@ def has_begun(run: Run) -> bool:
     return run.observed["files"][run.desired["uninstalled_file"]] is not None
 
 
-def is_concerned(run: Run) -> bool:
+def applies_to_host(run: Run) -> bool:
     """Returns whether `uninstall` may change the host, because the role has installed or begun to uninstall etcd there.
 
     On any other host, the paths of the inventory may belong to something else.
@@ -68,7 +68,7 @@ def check_request(run: Run) -> t.Iterator[Refusal]:
             f"this would stop the cluster {name} and remove it from {', '.join(run.reachable)}",
             advise("To confirm that, use {}{}.", terms.setting("forget", name), correction),
         )
-    for host_run in filter(is_concerned, run.everywhere):
+    for host_run in filter(applies_to_host, run.everywhere):
         past = host_run.observed["host"]["past"]
         configured = [normal_path(path) for path in (past["data_dir"], past["wal_dir"]) if path]
         expected = [normal_path(path) for path in (host_run.options["data_dir"], host_run.desired["wal_dir"])]
@@ -111,7 +111,7 @@ def check_cluster(run: Run) -> t.Iterator[Refusal]:
             "members",
             "Move the data directories away, and run this again.",
         )
-    hosts = [host_run.observed["host"] for host_run in run.everywhere if is_concerned(host_run)]
+    hosts = [host_run.observed["host"] for host_run in run.everywhere if applies_to_host(host_run)]
     missing = []
     for member in members or ():
         if not any(_is_on_host(member, host) for host in hosts):
@@ -152,7 +152,7 @@ def owns_binaries(run: Run) -> bool:
     return is_installed(run) and is_provided and not is_shared(run, binary)
 
 
-def binaries(run: Run) -> list[str]:
+def binaries_to_delete(run: Run) -> list[str]:
     """Returns the paths of the etcd binaries and of their staging directory, in the order of their deletion."""
     return [*(f"{run.options['program_dir']}/{name}" for name in _BINARIES), run.desired["staging_dir"]]
 

@@ -95,7 +95,7 @@ def keeps_certificates(run: Run) -> bool:
         return False
     if any("certificates" in options["explicit"] for options in run.options_of.values()):
         return False
-    for instance in instances_of(run).values():
+    for instance in foreign_instances(run).values():
         is_short_lived = any(ca["certificate_days"] <= _SHORT_LIVED_DAYS for ca in instance["cas"].values())
         if is_short_lived or any(_issuing_obstacles(instance)):
             return True
@@ -107,14 +107,14 @@ def _cas_without_key(run: Run) -> list[CaImport]:
     return [ca for ca in ca_imports(run) if not ca["key"] and ca["name"] not in run.ca["keys"]]
 
 
-def instances_of(run: Run) -> dict[str, InstanceData]:
+def foreign_instances(run: Run) -> dict[str, InstanceData]:
     """Returns the selected etcd instance of another tool, for each host that has one."""
     return {host: options["instance"] for host, options in run.options_of.items() if options.get("instance")}
 
 
 def ca_imports(run: Run) -> list[CaImport]:
     """Returns the CAs that an adoption copies to the CA directory, each from a host that has its key if possible."""
-    instances = instances_of(run)
+    instances = foreign_instances(run)
     if not (instances and run.desired["private_ca"]) or run.ca["exists"]:
         return []
     imports: list[CaImport] = []
@@ -144,7 +144,7 @@ def adoptable_group(run: Run) -> t.Iterator[Refusal]:
     """Refuses an adoption if a host has no member, or if the role lacks a client certificate or the CAs' keys."""
     yield from check_members(run)
     needs_certificate = run.desired["manages_tls"] and any(
-        instance["running"] for instance in instances_of(run).values()
+        instance["running"] for instance in foreign_instances(run).values()
     )
     all_options = run.options_of.values()
     if needs_certificate and not any(options["is_deployed"] or options["host_client_cert"] for options in all_options):

@@ -8,14 +8,14 @@ from __future__ import annotations
 import typing as t
 
 from ...discovery.origins import BEFORE_RENEWAL
-from ...discovery.renewal import blocking_files, tool_renewal
+from ...discovery.renewal import required_expired_files, tool_renewal_advice
 from ...records.discovery import ExpiredFile
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
 from ...tls.ca_state import CAS
 from ..data.rebuild import usable_data
 from ..run.state import Run
-from .adoption import instances_of
+from .adoption import foreign_instances
 
 
 class Key(t.NamedTuple):
@@ -41,7 +41,7 @@ class Expired(t.NamedTuple):
 
 def expired_files(run: Run) -> list[Expired]:
     """Returns the expired certificates of another tool's members that need a renewal before the adoption."""
-    instances = instances_of(run)
+    instances = foreign_instances(run)
     # The user's new certificates replace the expired ones, as long as the cluster can be queried.
     if run.desired["given_certificates"] and any(run.options_of[host]["host_client_cert"] for host in instances):
         return []
@@ -56,7 +56,7 @@ def _signing_key(run: Run, host: str, signer: str) -> Key | None:
     """Returns where the key of the host's CA `signer` (`ca` or `peer-ca`) is, or None if the role cannot use one."""
     if not (signer and run.desired["private_ca"]):
         return None
-    instances = instances_of(run)
+    instances = foreign_instances(run)
     cas = instances[host]["cas"]
     # Most tools have one CA for clients and peers, so the key may be under either name.
     names = [name for name in (signer, *CAS) if cas[name]["text"] == cas[signer]["text"]]
@@ -75,7 +75,7 @@ def _signing_key(run: Run, host: str, signer: str) -> Key | None:
 def known_cas(run: Run) -> list[str]:
     """Returns the distinct PEM texts of the CAs in the CA directory and of those that another tool's members trust."""
     texts = list(run.ca["certificates"].values())
-    for instance in instances_of(run).values():
+    for instance in foreign_instances(run).values():
         texts += [ca["text"] for ca in instance["cas"].values()]
     return list(dict.fromkeys(text for text in texts if text))
 
@@ -95,7 +95,7 @@ def check_renewed(run: Run, problems: t.Mapping[str, str]) -> t.Iterator[Refusal
             step = problems[file["text"]]
         else:
             continue
-        advice = tool_renewal(instances_of(run)[host])
+        advice = tool_renewal_advice(foreign_instances(run)[host])
         if step:
             advice = f"{step} Otherwise: {advice}"
         message = f"{file['path']} on {host} expired on {file['date']}, and {cause}"
@@ -121,9 +121,9 @@ def _explain_missing_key(run: Run, file: ExpiredFile) -> tuple[str, str]:
     )
 
 
-def is_cut_off(run: Run) -> bool:
+def must_renew_before_plan(run: Run) -> bool:
     """Returns whether expired certificates must be renewed before the adoption can query the cluster and plan."""
-    has_stale_ca = any(instance["has_stale_ca"] for instance in instances_of(run).values())
+    has_stale_ca = any(instance["has_stale_ca"] for instance in foreign_instances(run).values())
     return has_stale_ca or any(expired.file["required"] for expired in expired_files(run))
 
 
@@ -136,7 +136,7 @@ def has_expired_ca(run: Run) -> bool:
     if not (instance and instance["running"]):
         return False
     bundles = {ca["path"] for ca in instance["cas"].values()}
-    return instance["has_stale_ca"] or any(file["path"] in bundles for file in blocking_files(instance))
+    return instance["has_stale_ca"] or any(file["path"] in bundles for file in required_expired_files(instance))
 
 
 def may_start(run: Run) -> bool:
@@ -144,7 +144,7 @@ def may_start(run: Run) -> bool:
     return bool(run.options["instance"]) and usable_data(run, run.observed["host"])["state"] == "data"
 
 
-def restarted(run: Run) -> list[str]:
+def members_to_restart(run: Run) -> list[str]:
     """Returns the names of the members that restart together because they are running with an expired CA."""
     return [host.member_name for host in run.everywhere if has_expired_ca(host) and may_start(host)]
 
@@ -156,7 +156,7 @@ def renewed_files(run: Run, renewals: t.Container[str]) -> list[Expired]:
 
 def client_notes(run: Run, renewals: t.Container[str]) -> list[str]:
     """Returns what the user must do for etcd's clients once the certificates in `renewals` are renewed."""
-    client_ca_paths = {instance["cas"]["ca"]["path"] for instance in instances_of(run).values()}
+    client_ca_paths = {instance["cas"]["ca"]["path"] for instance in foreign_instances(run).values()}
     renewed = client_ca_paths.intersection(expired.file["path"] for expired in renewed_files(run, renewals))
     return [
         *(f"Give the clients the renewed CA {path}, and restart them." for path in sorted(renewed)),
@@ -174,14 +174,14 @@ def plan_text(run: Run, renewals: t.Container[str]) -> str:
         lines.append(f"These certificates get new dates first. Each file is kept as *{BEFORE_RENEWAL}:")
     for (path, date), hosts in hosts_by_file.items():
         lines.append(f"    ~ {path} on {', '.join(hosts)}: expired on {date}")
-    instances = instances_of(run)
+    instances = foreign_instances(run)
     restarting = ", ".join(host for host in instances if has_expired_ca(run.of(host)))
     if restarting:
         lines.append(f"etcd restarts on {restarting} at the same time, because it runs with an expired CA.")
     stopped = ", ".join(host for host, instance in instances.items() if not instance["running"])
-    if stopped and is_cut_off(run):
+    if stopped and must_renew_before_plan(run):
         lines.append(f"etcd starts on {stopped}, if it has its data.")
     lines += client_notes(run, renewals)
-    if is_cut_off(run):
+    if must_renew_before_plan(run):
         lines.append("The adoption can be planned only after that.")
     return "".join(f"{line}\n" for line in lines)

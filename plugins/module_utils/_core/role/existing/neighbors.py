@@ -18,7 +18,7 @@ from ...refusals.refusal import Refusal
 from ...state.quorum import Quorum
 from ..run.pending import changes_version, has_target_version
 from ..run.state import Run
-from .selection import describe, is_unit
+from .selection import describe_instance, is_unit
 
 PACKAGED_BINARY = "/usr/bin/etcd"
 _CODE = codes.WOULD_AFFECT_OTHER_ETCD
@@ -52,7 +52,7 @@ def users_of(run: Run, binary: str) -> list[str]:
         # An instance whose binary is unknown may start any that is installed.
         is_unknown = not (neighbor["binary_paths"] or neighbor["image"] or neighbor["distribution"])
         if path in neighbor["binary_paths"] or (is_unknown and run.observed["version"]):
-            users.append(describe(neighbor))
+            users.append(describe_instance(neighbor))
     users += [f"the unit {name}" for name, paths in run.options["proxies"].items() if path in paths]
     return users
 
@@ -84,9 +84,9 @@ def neighbor_notes(run: Run) -> t.Iterator[str]:
         if neighbor["running"] and run.operation.reboots:
             starts_again = neighbor["enabled"] or neighbor["supervisor"]["kind"] == SYSTEMD
             verb = "is" if starts_again else "is not"
-            yield f"~ {describe(neighbor)} stops with the host, and {verb} started again"
+            yield f"~ {describe_instance(neighbor)} stops with the host, and {verb} started again"
         elif not neighbor["running"] and _started_with(run, neighbor):
-            yield f"~ {describe(neighbor)} is stopped, and starts with {', '.join(_started_with(run, neighbor))}"
+            yield f"~ {describe_instance(neighbor)} is stopped, and starts with {', '.join(_started_with(run, neighbor))}"
 
 
 def _started_with(run: Run, neighbor: InstanceData) -> list[str]:
@@ -153,7 +153,9 @@ def _check_force_new_cluster(run: Run) -> t.Iterator[Refusal]:
         is_dependent = f"{neighbor['supervisor']['name']}.service" in run.observed["service"]["dependents"]
         settings = neighbor.get("next_settings") or neighbor["settings"]
         if (is_dependent or _started_with(run, neighbor)) and is_on(settings.get("force-new-cluster", "")):
-            message = f"this would start {describe(neighbor)} on {run.host}, which would drop its other members"
+            message = (
+                f"this would start {describe_instance(neighbor)} on {run.host}, which would drop its other members"
+            )
             yield Refusal(_CODE, message, "Remove force-new-cluster from its configuration.")
 
 
@@ -172,6 +174,6 @@ def _check_reboot_keeps_quorum(run: Run) -> t.Iterator[Refusal]:
             stopped = ", ".join(host for host, is_running in running.items() if not is_running)
             yield Refusal(
                 _CODE,
-                f"{describe(local)} is stopped on {stopped}, so its cluster would lose quorum while {run.host} reboots",
+                f"{describe_instance(local)} is stopped on {stopped}, so its cluster would lose quorum while {run.host} reboots",
                 advise("Start it there first, or use {}.", terms.accept(_CODE)),
             )

@@ -10,7 +10,7 @@ import typing as t
 from ...config.environment import is_on
 from ...discovery.launch import normal_path
 from ...discovery.origins import DISTRIBUTIONS
-from ...discovery.renewal import blocking_files, is_adoptable, renewal_advice, tool_renewal
+from ...discovery.renewal import is_adoptable, renewal_advice, required_expired_files, tool_renewal_advice
 from ...discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from ...records.discovery import Discovery, InstanceData
 from ...records.options import Options, Variables
@@ -21,8 +21,8 @@ from ...service.jobs import KINDS
 from ..run.operations import OPERATIONS, Operation, operation_of
 from .adoption import adoption_obstacles
 from .instance_references import installation_conflicts, shared_directories, shared_urls
-from .selection import describe, is_unconfigured, is_unit, is_unused
-from .startable import check_hidden_unit
+from .selection import describe_instance, is_unconfigured, is_unit, is_unused
+from .startable import check_masked_takeover
 from .takeover import check_losses, has_member, replaces_unit
 from .unrecognized import check_understood, unknown_warnings
 
@@ -43,7 +43,7 @@ def check_ownership(
     instances = discovery.get("instances", ())
     unknown = discovery.get("unknown", ())
     checks: list[t.Callable[[], Refusal | None]] = [
-        lambda: check_hidden_unit(options, discovery),
+        lambda: check_masked_takeover(options, discovery),
         lambda: check_understood(options, unknown),
         lambda: _check_selection(options, instances),
     ]
@@ -75,12 +75,12 @@ def _with_renewal_advice(refusal: Refusal, options: Options, instances: t.Sequen
     with_tls = [instance for instance in candidates if not instance["managed"] and _has_certificates(instance)]
     if with_tls and operation.rotates_certificates and refusal.code in _OF_ANOTHER_TOOL:
         return refusal._replace(next_step=renewal_advice([with_tls[0]]))
-    if operation.takes_over and blocking_files(selected):
+    if operation.takes_over and required_expired_files(selected):
         preface: Text = ""
         if is_adoptable(selected):
             preface = advise("{} Without an adoption: ", refusal.next_step)
-        message = f"{refusal.message}; also, {blocking_files(selected)[0]['path']} has expired"
-        return refusal._replace(message=message, next_step=advise("{}{}", preface, tool_renewal(selected)))
+        message = f"{refusal.message}; also, {required_expired_files(selected)[0]['path']} has expired"
+        return refusal._replace(message=message, next_step=advise("{}{}", preface, tool_renewal_advice(selected)))
     return refusal
 
 
@@ -120,9 +120,13 @@ def _check_selection(options: Options, instances: t.Sequence[InstanceData]) -> R
         if instance["distribution"] and not operation.on_distribution:
             return _refuse_distribution(instance, operation)
         names = ", ".join(f"etcd_cluster_{name}" for name in sorted(variables))
-        subject = describe(selected) if selected else f"the unit {options.get('service')} ({options.get('data_dir')})"
+        subject = (
+            describe_instance(selected)
+            if selected
+            else f"the unit {options.get('service')} ({options.get('data_dir')})"
+        )
         code = codes.DATA_DIR_CHANGED if operation.removes_cluster and instance["managed"] else codes.MANAGED_ELSEWHERE
-        message = f"the run is about {subject}, but {names} would lead it to {describe(instance)}"
+        message = f"the run is about {subject}, but {names} would lead it to {describe_instance(instance)}"
         return Refusal(code, message, _selection_advice(options, instances, instance))
     return None
 
@@ -192,9 +196,13 @@ def _check_removable(options: Options, instances: t.Sequence[InstanceData]) -> R
     """Refuses to uninstall another tool's etcd, or a member whose data directory differs from the inventory's."""
     selected = _selected_instance(options, instances)
     if options["instance"] and not is_unused(selected):
-        return Refusal(codes.MANAGED_ELSEWHERE, f"{describe(selected)} belongs to another tool", _REMOVE_ELSEWHERE)
+        return Refusal(
+            codes.MANAGED_ELSEWHERE, f"{describe_instance(selected)} belongs to another tool", _REMOVE_ELSEWHERE
+        )
     if selected.get("managed") and "data_dir" not in shared_directories(options, selected):
-        message = f"the role has installed {describe(selected)}, but etcd_cluster_data_dir is {options['data_dir']}"
+        message = (
+            f"the role has installed {describe_instance(selected)}, but etcd_cluster_data_dir is {options['data_dir']}"
+        )
         return Refusal(codes.DATA_DIR_CHANGED, message, "Set etcd_cluster_data_dir to the value of the deployment.")
     return None
 
@@ -219,7 +227,7 @@ def _check_replaceable(options: Options) -> Refusal | None:
     """Refuses to take over an etcd that runs in a container, or whose drop-ins would override the role's unit."""
     instance = options["instance"]
     code = codes.NOT_ADOPTABLE if operation_of(options).takes_over else codes.MANAGED_ELSEWHERE
-    subject = f"cannot replace {describe(instance)}"
+    subject = f"cannot replace {describe_instance(instance)}"
     if instance["image"]:
         step = "docs/guides/adopt.md lists the playbooks that work without adoption."
         return Refusal(code, f"{subject}: it runs etcd in a container", step)
@@ -249,7 +257,7 @@ def _check_operation(instance: InstanceData, operation: Operation) -> Refusal | 
     if operation.replaces_member and instance["supervisor"]["kind"] == STATIC_POD:
         return Refusal(
             codes.MANAGED_ELSEWHERE,
-            f"cannot rebuild a member that runs as {describe(instance)}",
+            f"cannot rebuild a member that runs as {describe_instance(instance)}",
             "Run quorum.etcd.remove -e etcd_cluster_member=NAME -e etcd_cluster_wipe_stale_data=true. Then join the "
             "node again: run kubectl delete node NAME, and on the node kubeadm reset and kubeadm join --control-plane.",
         )
@@ -259,7 +267,7 @@ def _check_operation(instance: InstanceData, operation: Operation) -> Refusal | 
     if problem is None:
         return None
     cause, step = problem
-    return Refusal(codes.MANAGED_ELSEWHERE, f"cannot safely start {describe(instance)} again: {cause}", step)
+    return Refusal(codes.MANAGED_ELSEWHERE, f"cannot safely start {describe_instance(instance)} again: {cause}", step)
 
 
 def is_operable(instance: InstanceData) -> bool:
@@ -293,7 +301,7 @@ def _check_adoption(options: Options, has_password: bool) -> Refusal | None:
     if not problems:
         return None
     cause, step = problems[0]
-    return Refusal(codes.NOT_ADOPTABLE, f"cannot adopt {describe(instance)}: {cause}", step)
+    return Refusal(codes.NOT_ADOPTABLE, f"cannot adopt {describe_instance(instance)}: {cause}", step)
 
 
 def _check_directories(options: Options) -> Refusal | None:
@@ -304,10 +312,10 @@ def _check_directories(options: Options) -> Refusal | None:
     has_same_data = settings["data-dir"] == normal_path(options["data_dir"])
     step = "Run quorum.etcd.adopt, which takes over the cluster with its directories and settings."
     if has_member(options) and instance["running"] and not has_same_data:
-        message = f"{describe(instance)} is running, but etcd_cluster_data_dir is {options['data_dir']}"
+        message = f"{describe_instance(instance)} is running, but etcd_cluster_data_dir is {options['data_dir']}"
         return Refusal(codes.DATA_DIR_CHANGED, message, step)
     if has_member(options) and has_same_data and wal_dir != normal_path(options["desired"]["wal_dir"]):
-        message = f"{describe(instance)} has its WAL in {wal_dir}, not in {options['desired']['wal_dir']}"
+        message = f"{describe_instance(instance)} has its WAL in {wal_dir}, not in {options['desired']['wal_dir']}"
         return Refusal(codes.WAL_DIR_CHANGED, message, step)
     return None
 

@@ -55,7 +55,7 @@ def select_instance(
     if len(candidates) > 1:
         return Refusal(
             codes.AMBIGUOUS_IDENTITY,
-            f"the host has {len(candidates)} etcd instances: {'; '.join(map(describe, candidates))}",
+            f"the host has {len(candidates)} etcd instances: {'; '.join(map(describe_instance, candidates))}",
             "Select one with etcd_cluster_service or etcd_cluster_data_dir.",
         )
     if not operation.takes_over:
@@ -90,7 +90,7 @@ def _foreign_candidates(
     return candidates
 
 
-def operates(instance: InstanceData, entry_point: str) -> bool:
+def stays_foreign(instance: InstanceData, entry_point: str) -> bool:
     """Returns whether the run operates the etcd of another tool as it is, instead of replacing its unit."""
     return (
         bool(instance)
@@ -137,7 +137,7 @@ def is_unit(instance: InstanceData, service: str) -> bool:
     return instance["supervisor"] == {"kind": SYSTEMD, "name": service}
 
 
-def describe(instance: InstanceData) -> str:
+def describe_instance(instance: InstanceData) -> str:
     """Returns a phrase that names an etcd instance in a message, such as "the unit etcd (/var/lib/etcd)"."""
     name = instance["supervisor"]["name"]
     runner = {SYSTEMD: f"the unit {name}", STATIC_POD: f"the static pod {name}", NONE: "a process without a unit"}
@@ -226,7 +226,7 @@ def discovered_variables(instance: InstanceData, entry_point: str) -> Data:
     if OPERATIONS[entry_point].replaces_member and are_loopback(instance["peer_urls"]):
         # The data is that of a first start with etcd's defaults. The rebuilt member has the configured URLs.
         instance = {**instance, "peer_urls": urls_of(instance["settings"])["peer_urls"]}
-    keeps_layout = OPERATIONS[entry_point].takes_over or operates(instance, entry_point)
+    keeps_layout = OPERATIONS[entry_point].takes_over or stays_foreign(instance, entry_point)
     if keeps_layout:
         return {**credentials, **layout_of(instance)}
     return credentials
@@ -300,4 +300,4 @@ def _overwritten_warning(instance: InstanceData) -> str:
     discarded = ""
     if pending:
         discarded = f" Its values for {pending} are not applied; the inventory decides."
-    return f"Another tool has overwritten {describe(instance)}. The role's unit replaces that file again.{discarded}"
+    return f"Another tool has overwritten {describe_instance(instance)}. The role's unit replaces that file again.{discarded}"

@@ -11,7 +11,7 @@ from ...diagnosis.disks import disk_findings
 from ...records.discovery import Discovery
 from ...records.options import Options
 from ...refusals import refusal as codes
-from ...refusals.advice import joined
+from ...refusals.advice import join_advice
 from ...refusals.refusal import Refusal
 from ...state.finding import FAILURE, Finding
 from ..run.operations import operation_of
@@ -29,7 +29,7 @@ def check_units(run: Run) -> t.Iterator[Refusal]:
     return _refuse_failures(run, hosts, _mask_findings)
 
 
-def check_hidden_unit(options: Options, discovery: Discovery) -> Refusal | None:
+def check_masked_takeover(options: Options, discovery: Discovery) -> Refusal | None:
     """Refuses to take over another tool's systemd unit while it is masked.
 
     A takeover reads that unit together with the options, before `check_units` could refuse.
@@ -83,5 +83,5 @@ def _refuse_failures(
 
 def _start_refusal(findings: t.Sequence[Finding]) -> Refusal:
     causes = " ".join(finding.message for finding in findings).rstrip(".")
-    steps = joined(" ", [*(finding.next_step for finding in findings), "Then run this again."])
+    steps = join_advice(" ", [*(finding.next_step for finding in findings), "Then run this again."])
     return Refusal(findings[0].code, f"etcd may be unable to start. {causes}", steps)

@@ -21,11 +21,11 @@ from ...discovery.units import assignments_of, directives_of
 from ...records.options import Options
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import advise, joined
+from ...refusals.advice import advise, join_advice
 from ...refusals.refusal import Refusal
 from ...service.jobs import KINDS
 from ..run.operations import operation_of
-from .selection import describe, is_unconfigured
+from .selection import describe_instance, is_unconfigured
 from .unit_contents import DEPENDENCY, IMPLIED, OWNED, split_directive
 
 # The reserved flags whose loss changes how a member runs. The role replaces the others, or needs them only once.
@@ -75,8 +75,8 @@ def check_losses(options: Options, unit: str) -> Refusal | None:
         steps.insert(0, "Run quorum.etcd.adopt, which keeps what it can.")
     return Refusal(
         codes.WOULD_DROP_SETTINGS,
-        f"replacing {describe(options['instance'])} would drop {'; '.join(loss.subject for loss in losses)}",
-        joined(" ", [*steps, advise("To drop all of this, use {}.", terms.accept(codes.WOULD_DROP_SETTINGS))]),
+        f"replacing {describe_instance(options['instance'])} would drop {'; '.join(loss.subject for loss in losses)}",
+        join_advice(" ", [*steps, advise("To drop all of this, use {}.", terms.accept(codes.WOULD_DROP_SETTINGS))]),
     )
 
 

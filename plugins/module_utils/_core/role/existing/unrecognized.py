@@ -15,7 +15,7 @@ from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
 from ..install.jobs import managed_jobs
 from ..run.operations import operation_of
-from .selection import describe, is_unit
+from .selection import describe_instance, is_unit
 
 
 def check_understood(options: Options, unknown: t.Iterable[InstanceData]) -> Refusal | None:
@@ -69,7 +69,7 @@ def _missing_variables(instance: InstanceData, options: Options) -> list[str]:
 
 
 def _cause(instance: InstanceData) -> str:
-    return f"cannot determine the etcd settings of {describe(instance)}: {instance['problem']}"
+    return f"cannot determine the etcd settings of {describe_instance(instance)}: {instance['problem']}"
 
 
 def _next_step(instance: InstanceData, options: Options) -> str:

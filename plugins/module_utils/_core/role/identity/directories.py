@@ -107,7 +107,7 @@ class Directories:
         for host in hosts:
             self._members.update(member_labels(host.get("member_name", ""), host.get("peer_urls", ())))
 
-    def cas(self) -> list[str]:
+    def ca_directories(self) -> list[str]:
         """Returns a list with the cluster's CA directory, or with several if the evidence does not decide."""
         candidates = self._survey["ca"]
         existing = [place["path"] for place in candidates["places"]]
@@ -155,7 +155,7 @@ class Directories:
             return False
         return any(self._members.isdisjoint(members) for members in place["contents"])
 
-    def backups(self) -> str:
+    def backup_directory(self) -> str:
         """Returns the directory for the cluster's new backups."""
         candidates = self._survey["backups"]
         existing = [place["path"] for place in candidates["places"]]
@@ -174,7 +174,7 @@ class Directories:
         candidates = self._survey["ca"]
         existing = [place["path"] for place in candidates["places"]]
         unused = [path for path in existing if path == candidates["default"] or self._operation.restores]
-        if unused and not self._trusted and self.cas()[0] not in existing:
+        if unused and not self._trusted and self.ca_directories()[0] not in existing:
             owners = ", ".join(self._survey["rivals"]) or "another one"
             yield (
                 f"This cluster gets its own CA directory {candidates['new']}, because {' and '.join(unused)} may "
@@ -185,10 +185,10 @@ class Directories:
         """Yields a warning for each directory that has backups of the cluster, but gets no new ones."""
         for place in self._with_backups():
             path = place["path"]
-            if path == self.backups():
+            if path == self.backup_directory():
                 continue
             yield (
-                f"New backups of this cluster go to {self.backups()}. Its earlier ones in {path} are no longer pruned; "
+                f"New backups of this cluster go to {self.backup_directory()}. Its earlier ones in {path} are no longer pruned; "
                 "move or delete them."
             )
 
@@ -201,7 +201,7 @@ def _is_auto_selected(options: Options, name: str) -> bool:
 def with_directories(options: Options, group: t.Iterable[Options]) -> Options:
     """Returns a host's options with the CA and backup directories that fit the evidence of all hosts in `group`."""
     directories = Directories(options, group)
-    paths: Data = {"ca_dir": directories.cas()[0], "backup_dir": directories.backups()}
+    paths: Data = {"ca_dir": directories.ca_directories()[0], "backup_dir": directories.backup_directory()}
     selected = {name: path for name, path in paths.items() if _is_auto_selected(options, name)}
     return t.cast(Options, {**options, **selected})
 
@@ -211,10 +211,10 @@ def check_ca_directory(options: Options, group: t.Iterable[Options]) -> Refusal 
     if not _is_auto_selected(options, "ca_dir"):
         return []
     directories = Directories(options, group)
-    if len(directories.cas()) > 1:
+    if len(directories.ca_directories()) > 1:
         return Refusal(
             codes.AMBIGUOUS_IDENTITY,
-            f"the hosts do not show which CA directory belongs to this cluster: {' or '.join(directories.cas())}",
+            f"the hosts do not show which CA directory belongs to this cluster: {' or '.join(directories.ca_directories())}",
             "Set etcd_cluster_ca_dir to the right one. The role creates new CAs in one that does not exist.",
         )
     return list(directories.ca_warnings())

@@ -8,17 +8,17 @@ from __future__ import annotations
 import typing as t
 
 from ...identity.cas import CaHistory, HostCas, next_history, read_directory
-from ...identity.clusters import Evidence, Identification, identify
-from ...options.sources import Sources, next_inputs, unloaded
+from ...identity.clusters import Evidence, Identification, identify_clusters
+from ...options.sources import Sources, inputs_to_record, names_not_loaded
 from ...records.hosts import HistoryRecord, Inputs
 from ...service.jobs import STATE_DIR
-from ...state.cluster_name import composed, is_same_name
+from ...state.cluster_name import composed_name, is_same_name
 from ...state.hosts import ABSENT, EMPTY
 from ...tls.ca_state import Reader
 from ..data.rebuild import joining_members
 from ..existing.adoption import saved_variables
 from ..run.state import Run
-from ..tls.signing import keeps_trust
+from ..tls.signing import keeps_installed_cas
 
 # Only the host knows the cluster ID of the data that the run has created. The module that writes the record adds it.
 NEW_CLUSTER_ID = "new"
@@ -61,7 +61,7 @@ def evidence_of(run: Run) -> Evidence:
     cluster_id = host["data_dir"]["cluster_id"] or ""
     is_recorded = cluster_id in ("", record["cluster_id"])
     # Without a record of the data, the unit has the name, and the data that restores have set aside has the past IDs.
-    name = "" if _is_new_or_wiped(run) else composed(record["name"] or history["unit_name"] or "")
+    name = "" if _is_new_or_wiped(run) else composed_name(record["name"] or history["unit_name"] or "")
     replaced_ids = record["replaced_ids"] if is_recorded else history["set_aside_ids"]
     return Evidence(
         host=run.host,
@@ -75,19 +75,19 @@ def evidence_of(run: Run) -> Evidence:
     )
 
 
-def evidence(run: Run) -> list[Evidence]:
+def group_evidence(run: Run) -> list[Evidence]:
     """Returns what each reachable host shows about the cluster that it belongs to."""
     return [evidence_of(run.of(host)) for host in run.reachable]
 
 
-def identification(run: Run) -> Identification:
+def identify_group(run: Run) -> Identification:
     """Returns the clusters that the group's hosts belong to, and which of them is the current one."""
-    return identify(evidence(run))
+    return identify_clusters(group_evidence(run))
 
 
 def _hosts_of_cluster(run: Run) -> list[Run]:
     """Returns the hosts whose history is that of the group's cluster, or of a cluster that it has replaced."""
-    identified = identification(run)
+    identified = identify_group(run)
     unrelated_hosts: set[str] = set()
     for cluster in identified.others:
         # A restore continues the history of every cluster that it replaces.
@@ -97,9 +97,11 @@ def _hosts_of_cluster(run: Run) -> list[Run]:
     # A restore marks the hosts that have lost their data as new, and may have been interrupted since.
     restored_name = None
     if run.operation.restores:
-        restored_name = composed(run.options["name"])
+        restored_name = composed_name(run.options["name"])
     return [
-        host for host in hosts if not _is_new_or_wiped(host) or composed(_stored_record(host)["name"]) == restored_name
+        host
+        for host in hosts
+        if not _is_new_or_wiped(host) or composed_name(_stored_record(host)["name"]) == restored_name
     ]
 
 
@@ -136,7 +138,7 @@ def unloaded_variables(run: Run) -> dict[str, list[str]]:
         inputs = recorded_inputs(host_run)
         if not inputs:
             continue
-        names = unloaded(inputs, Sources(**host_run.options["sources"]))
+        names = names_not_loaded(inputs, Sources(**host_run.options["sources"]))
         if names:
             names_by_host[host_run.host] = names
     return names_by_host
@@ -152,8 +154,8 @@ def _inputs_to_record(run: Run) -> Inputs | None:
     sources = Sources(**run.options["sources"])
     if run.operation.takes_over:
         saved = saved_variables(run)
-        sources = sources.saving({*saved["groups"][run.options["group"]], *saved["hosts"][run.host]})
-    return next_inputs(recorded_inputs(run), sources)
+        sources = sources.after_saving({*saved["groups"][run.options["group"]], *saved["hosts"][run.host]})
+    return inputs_to_record(recorded_inputs(run), sources)
 
 
 def keeps_history(run: Run) -> bool:
@@ -173,7 +175,11 @@ def due_record(run: Run, cluster_id: str | None, read: Reader) -> HistoryRecord 
     cas = _ca_history(_valid_record(run))
     if run.desired["manages_tls"] and run.desired["manages_certificates"]:
         directory = read_directory(run.ca["certificates"], read)
-        cas = _ca_history(_inherited_record(run)) if keeps_trust(run) else next_history(directory, host_cas(run, read))
+        cas = (
+            _ca_history(_inherited_record(run))
+            if keeps_installed_cas(run)
+            else next_history(directory, host_cas(run, read))
+        )
     record = HistoryRecord(
         name=run.options["name"],
         cluster_id=cluster_id,

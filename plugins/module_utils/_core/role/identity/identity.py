@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ...identity.cas import read_directory, stale_reasons
-from ...identity.clusters import Identification, identify
+from ...identity.clusters import Identification, identify_clusters
 from ...options.sources import command_of
 from ...options.variables import PREFIX
 from ...records.hosts import Inputs
@@ -17,15 +17,15 @@ from ...refusals import terms
 from ...refusals.advice import Text, advise
 from ...refusals.duplicates import check_hosts_distinct
 from ...refusals.refusal import Refusal
-from ...state.cluster_name import composed
+from ...state.cluster_name import composed_name
 from ...state.hosts import STAGED
 from ...state.model import LOGIN_ERRORS, REJECTIONS
 from ...tls.ca_state import Reader
 from ..clients.root_password import PASSWORD_ERRORS, login_step, with_backup_waiver
 from ..run.operations import Guard
 from ..run.state import Run
-from .host_history import evidence, history_file, host_cas, identification, recorded_inputs, unloaded_variables
-from .identity_advice import is_restore_unfinished, separation
+from .host_history import group_evidence, history_file, host_cas, identify_group, recorded_inputs, unloaded_variables
+from .identity_advice import is_restore_unfinished, separation_advice
 
 # The result of etcd_cluster_info or etcd_cluster_plan, even if it failed.
 Response = t.Mapping[str, t.Any]
@@ -121,7 +121,9 @@ def _may_wipe(run: Run, hosts: t.Iterable[str]) -> bool:
 def _other_cluster_problems(run: Run) -> t.Iterator[Problem]:
     """Yields a problem if the group's hosts have the data of several clusters, unless the run may wipe the others."""
     # No client has used the data of an interrupted restore, which this run finishes or replaces.
-    identified = identify(host for host in evidence(run) if not (run.operation.restores and host.is_unfinished))
+    identified = identify_clusters(
+        host for host in group_evidence(run) if not (run.operation.restores and host.is_unfinished)
+    )
     if not identified.others or (identified.runs_only_current and _may_wipe(run, identified.other_hosts)):
         return
     if is_restore_unfinished(identified):
@@ -134,7 +136,7 @@ def _other_cluster_problems(run: Run) -> t.Iterator[Problem]:
         guard = Guard.ONE_CLUSTER
     else:
         guard = Guard.STOPPED_CLUSTERS
-    yield Problem(guard, identified.refusal(separation(run, identified)))
+    yield Problem(guard, identified.refusal(separation_advice(run, identified)))
 
 
 def _recovers_predecessor(run: Run, identified: Identification) -> bool:
@@ -153,12 +155,12 @@ def _name_problems(run: Run) -> t.Iterator[Problem]:
 
     Because of this check, a name that the user confirms needs to be compared only with the inventory.
     """
-    identified = identification(run)
-    name = composed(run.options.get("name", ""))
+    identified = identify_group(run)
+    name = composed_name(run.options.get("name", ""))
     # The data of stopped clusters is wiped with consent or left alone, unless this run would act on it.
     is_spared = identified.runs_only_current and not (run.operation.restores or run.operation.removes_member)
     spared = identified.other_hosts if is_spared else set()
-    mismatched = [host for host in evidence(run) if host.name not in ("", name) and host.host not in spared]
+    mismatched = [host for host in group_evidence(run) if host.name not in ("", name) and host.host not in spared]
     if not mismatched:
         return
     hosts = ", ".join(sorted(host.host for host in mismatched if host.name == mismatched[0].name))
@@ -204,7 +206,7 @@ def ca_problems(run: Run, read: Reader) -> t.Iterator[Problem]:
 def response_problems(run: Run, response: Response) -> t.Iterator[Problem]:
     """Yields a problem if etcd has rejected the query, or if the responding cluster is not that of the hosts' data."""
     yield from _rejection_problems(run, response)
-    current = identification(run).current
+    current = identify_group(run).current
     responding = response.get("cluster_id")
     if current is None or responding in (None, current.cluster_id):
         return

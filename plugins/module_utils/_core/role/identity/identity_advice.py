@@ -9,9 +9,9 @@ import typing as t
 
 from ...identity.clusters import HostedCluster, Identification
 from ...refusals import terms
-from ...refusals.advice import Advice, Text, advise, either, joined
+from ...refusals.advice import Advice, Text, advise, either, join_advice
 from ...refusals.remedy import START, STOP, Command
-from ...state.cluster_name import composed
+from ...state.cluster_name import composed_name
 from ..run.state import Run
 from .host_history import history_file
 
@@ -42,11 +42,11 @@ def neighbor_step(run: Run) -> str:
     return f"The members' unit is {unit}. To leave {others} alone, set etcd_cluster_service to {unit} in the inventory."
 
 
-def separation(run: Run, identified: Identification) -> Text:
+def separation_advice(run: Run, identified: Identification) -> Text:
     """Returns advice on how to reduce a group whose hosts belong to several clusters to a single cluster."""
     if neighbor_step(run):
         return neighbor_step(run)
-    name = composed(run.options.get("name", ""))
+    name = composed_name(run.options.get("name", ""))
     unrelated = [cluster for cluster in identified.clusters if cluster.names and name not in cluster.names]
     if any(cluster.is_running for cluster in unrelated) and len(unrelated) < len(identified.clusters):
         return f"Remove {', '.join(cluster.labels for cluster in unrelated)} from the group {run.options['group']}."
@@ -88,7 +88,7 @@ def _steps_before_rejoin(current: HostedCluster, others: t.Sequence[HostedCluste
         commands.append(Command(f"start etcd on {current.labels}", START, stopped))
     if not commands:
         return ""
-    return joined(", ", [*commands, "then "])
+    return join_advice(", ", [*commands, "then "])
 
 
 def _rejoin_command(names: t.Sequence[str]) -> Advice:

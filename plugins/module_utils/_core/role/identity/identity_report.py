@@ -14,7 +14,7 @@ from ...refusals.refusal import Refusal
 from ...state.finding import Finding
 from ..run.operations import Guard
 from ..run.state import Run, is_foreign
-from .host_history import identification
+from .host_history import identify_group
 from .identity import Response, host_problems, response_problems
 
 _COLUMNS = 80
@@ -35,7 +35,7 @@ def _finding(refusal: Refusal) -> Finding:
 
 def clusters_text(run: Run) -> str:
     """Returns a list of the group's clusters if no single one can be queried for a report, or else an empty string."""
-    identified = identification(run)
+    identified = identify_group(run)
     if not identified.others or identified.runs_only_current:
         return ""
     lines = [f"etcd: {len(identified.clusters)} DIFFERENT CLUSTERS in the group {run.options['group']}", ""]

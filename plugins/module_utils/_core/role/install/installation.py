@@ -14,7 +14,7 @@ from ...records.discovery import Data, System
 from ...records.options import HostFacts, Options, Variables
 from ...records.steps import Download
 from ...refusals.refusal import BINARY_UNAVAILABLE, Refusal
-from ...state.versions import EXAMPLE_VERSION, same_release
+from ...state.versions import EXAMPLE_VERSION, is_same_release
 from ..run.operations import OPERATIONS
 from ..run.state import Run
 
@@ -130,7 +130,7 @@ def _release_options(options: Options) -> Data:
     }
 
 
-def releases(run: Run) -> list[Data]:
+def release_downloads(run: Run) -> list[Data]:
     """Returns the options of release_archive for each distinct archive that the hosts of the group use."""
     wanted = [_release_options(host.options) for host in run.everywhere if host.desired["uses_mirror"]]
     distinct = []
@@ -140,7 +140,7 @@ def releases(run: Run) -> list[Data]:
     return distinct
 
 
-def archive(run: Run) -> Download:
+def host_archive(run: Run) -> Download:
     """Returns the path or URL of the etcd release archive for this host, and its checksum."""
     if not run.desired["uses_mirror"]:
         return {"path": run.options["archive"], "checksum": run.options["archive_checksum"], "release": {}}
@@ -176,7 +176,7 @@ def version_difference(run: Run) -> t.Iterator[str]:
     mismatches = [
         f"{host['name']} has {host['release']}"
         for host in run.hosts
-        if wanted and host["release"] and not same_release(host["release"], wanted)
+        if wanted and host["release"] and not is_same_release(host["release"], wanted)
     ]
     if mismatches:
         yield (

@@ -78,7 +78,7 @@ def _maintain_config(run: Run) -> Data:
     }
 
 
-def textfile(run: Run) -> str:
+def textfile_path(run: Run) -> str:
     """Returns the path of the Prometheus text file that the metrics job writes."""
     return f"{run.options['textfile_dir'].rstrip('/')}/quorum-etcd-{run.options['service']}.prom"
 
@@ -89,7 +89,7 @@ def _metrics_config(run: Run) -> Data:
         **_root_job_config(run),
         "cluster": run.options["name"],
         "textfile_dir": run.options["textfile_dir"],
-        "file": textfile(run),
+        "file": textfile_path(run),
         "certificates": run.desired["certificate_files"],
         "renew_before_days": run.options["renew_before_days"],
         "jobs": {job["name"]: {"timer": job["timer_file"], "config": job["config_file"]} for job in monitored_jobs},

@@ -71,7 +71,7 @@ def managed_jobs(options: Options, operation: Operation, is_foreign: bool) -> li
     return names
 
 
-def inspection(run: Run) -> Data:
+def inspection_options(run: Run) -> Data:
     """Returns the options with which etcd_host_info inspects the role's timer jobs."""
     # Another tool's timer may have the name of a job.
     own_jobs = {name: job for name, job in run.desired["jobs"].items() if job["timer_file"] not in job["conflicts"]}
@@ -97,7 +97,7 @@ def has_jobs(run: Run) -> bool:
     return any(job["calendar"] or timer_of(run, job) for job in run.desired["jobs"].values())
 
 
-def installed(run: Run) -> list[JobData]:
+def installed_jobs(run: Run) -> list[JobData]:
     """Returns the jobs that have both a timer and a configuration file on the host."""
     with_timer = (job for job in run.desired["jobs"].values() if timer_of(run, job))
     return [job for job in with_timer if run.observed["files"][job["config_file"]]]
@@ -132,7 +132,7 @@ def _checksum(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def managed(run: Run) -> list[JobData]:
+def jobs_in_scope(run: Run) -> list[JobData]:
     """Returns the timer jobs that this run may install, update or remove."""
     return [run.desired["jobs"][name] for name in run.desired["managed_jobs"]]
 
@@ -148,7 +148,7 @@ def timer_label(job: JobData) -> str:
 
 def to_install(run: Run) -> list[JobData]:
     """Returns the enabled jobs that are missing, outdated or stopped, or that have failed and need another test."""
-    return [job for job in managed(run) if job["calendar"] and not _is_current(run, job)]
+    return [job for job in jobs_in_scope(run) if job["calendar"] and not _is_current(run, job)]
 
 
 def is_dormant(run: Run, job: JobData) -> bool:
@@ -215,7 +215,7 @@ def rehearsal_correction(run: Run, is_switched: bool) -> Data | None:
     """
     desired = run.desired
     job = desired["jobs"][BACKUP]
-    if not desired["version"] or job not in installed(run):
+    if not desired["version"] or job not in installed_jobs(run):
         return None
     # An interrupted run may have switched the member already, which then has no former binary.
     if desired["former_binary"] and not is_switched:
@@ -226,7 +226,7 @@ def rehearsal_correction(run: Run, is_switched: bool) -> Data | None:
 def password_edits(run: Run) -> list[Data]:
     """Returns the options of ansible.builtin.replace that give the root password to each job that stores one."""
     # The archive reads the settings of the backup.
-    with_login = [job for job in installed(run) if job["name"] != ARCHIVE]
+    with_login = [job for job in installed_jobs(run) if job["name"] != ARCHIVE]
     return [_config_edit(job, "password", run.root_password) for job in with_login if run.root_password]
 
 
@@ -238,7 +238,7 @@ def _config_edit(job: JobData, name: str, value: str) -> Data:
 
 def to_remove(run: Run) -> list[JobData]:
     """Returns the installed timer jobs that the variables no longer enable."""
-    return [job for job in managed(run) if timer_of(run, job) and not job["calendar"]]
+    return [job for job in jobs_in_scope(run) if timer_of(run, job) and not job["calendar"]]
 
 
 def written_textfile(run: Run, job: JobData) -> str:
@@ -247,7 +247,7 @@ def written_textfile(run: Run, job: JobData) -> str:
     return str(state.get("file", ""))
 
 
-def removal(run: Run, job: JobData) -> Data:
+def removal_options(run: Run, job: JobData) -> Data:
     """Returns the options with which host_cleanup removes a job's units, files and state. Backups are kept."""
     paths = []
     if job["name"] != BACKUP:

@@ -13,7 +13,7 @@ from ...records.discovery import Data, Discovery, InstanceData
 from ...records.options import HostFacts, Variables
 from ...refusals.refusal import Refusal
 from ..existing.adopted_variables import adopted_variables
-from ..existing.selection import discovered_variables, host_facts, operates, select_instance
+from ..existing.selection import discovered_variables, host_facts, select_instance, stays_foreign
 from ..install.addresses import replaced_address
 from ..install.installation import host_defaults
 from ..run.operations import OPERATIONS
@@ -63,7 +63,7 @@ def interpret(
     defaults = {PREFIX + name: value for name, value in values.items() if name not in explicit}
     address = values.get("address") or discovery.get("address") or replaced_address(instance, discovery)
 
-    if operates(instance, entry_point):
+    if stays_foreign(instance, entry_point):
         scope = entry_points.foreign_scope(entry_point, defaults)
     else:
         scope = entry_points.scope_of(entry_point, with_prefix(variables))

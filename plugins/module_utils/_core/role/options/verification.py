@@ -8,10 +8,10 @@ from __future__ import annotations
 import typing as t
 
 from ...options import entry_points
-from ...options.controller import Controller, absent_hosts
+from ...options.controller import Controller, absent_host_refusals
 from ...options.parser import Parsed
 from ...records.options import Options
-from ...refusals.refusal import Refusal, combined, invalid_variables
+from ...refusals.refusal import Refusal, combine_refusals, invalid_variables
 from ..existing.ownership import check_ownership
 from ..existing.takeover import replaces_unit, takeover_notes
 from ..install.addresses import address_warnings
@@ -49,7 +49,7 @@ def verify_options(inputs: Inputs, render_unit: t.Callable[[], str]) -> Verified
     # In an adoption, a refusal of the existing member explains why a discovered value is invalid.
     is_parsed = inputs.parsed.errors.keys().isdisjoint(scope.read + scope.checked)
     if invalid and not (is_parsed and options["adopted"]):
-        return combined(invalid)
+        return combine_refusals(invalid)
 
     unit = render_unit() if replaces_unit(options) else ""
     has_password = bool(inputs.secrets["etcd_cluster_root_password"])
@@ -57,7 +57,7 @@ def verify_options(inputs: Inputs, render_unit: t.Callable[[], str]) -> Verified
     if isinstance(ownership, Refusal):
         return ownership
     if invalid:
-        return combined(invalid)
+        return combine_refusals(invalid)
 
     problems: list[str] = []
     can_render = scope.needs_all_hosts
@@ -79,7 +79,7 @@ def _invalid_input(inputs: Inputs) -> list[Refusal]:
     refusals: list[Refusal] = []
     settings = {}
     if scope.needs_all_hosts:
-        refusals += absent_hosts(inputs.options.get("group", ""), inputs.controller)
+        refusals += absent_host_refusals(inputs.options.get("group", ""), inputs.controller)
         if not inputs.parsed.errors:
             settings = inputs.options["desired"]["settings"]
     problems = entry_points.problems(scope, inputs.parsed, inputs.secrets, settings, inputs.controller)

@@ -71,14 +71,14 @@ def _alarm_result_with(run: Run, *actions: str) -> OutcomeData | None:
     return None
 
 
-def applied(run: Run) -> list[list[str]]:
+def applied_changes(run: Run) -> list[list[str]]:
     """Returns the changes that the run has applied so far, as pairs of an action and a member name."""
     if run.history:
         return list(run.history["applied"])
     return []
 
 
-def history(run: Run) -> HistoryData:
+def extended_history(run: Run) -> HistoryData:
     """Returns the run's log of changes, extended by the plan, certificates and files that were just applied."""
     entries = []
     if not run.certificates_only:
@@ -90,17 +90,17 @@ def history(run: Run) -> HistoryData:
             if host["installs_ca"]:
                 entries.append(["trust", host["name"]])
     for host_run in run.everywhere:
-        if host_run.change and host_run.change["changed_paths"] and is_new(run, host_run.change):
+        if host_run.change and host_run.change["changed_paths"] and is_unreported_change(run, host_run.change):
             entries.append(["files", host_run.member_name])
         if any(difference["kind"] == HISTORY for difference in host_run.checked["differences"]):
             entries.append(["history", host_run.member_name])
         if due_script(host_run):
             action = "install_script" if lacks_script(host_run) else "script"
             entries.append([action, host_run.member_name])
-    return {"applied": applied(run) + entries, "reported": run.history["reported"] if run.history else {}}
+    return {"applied": applied_changes(run) + entries, "reported": run.history["reported"] if run.history else {}}
 
 
-def reported(run: Run) -> HistoryData:
+def history_after_summary(run: Run) -> HistoryData:
     """Returns the run's log of changes after a summary: emptied, with a digest of each task result that was reported.
 
     The results remain defined if the play uses the role again, and the digests keep them out of the next summary.
@@ -118,14 +118,14 @@ def _digest(result: OutcomeData) -> str:
     return hashlib.sha256(json.dumps(result, sort_keys=True, default=str).encode()).hexdigest()
 
 
-def is_new(run: Run, result: OutcomeData | None) -> bool:
+def is_unreported_change(run: Run, result: OutcomeData | None) -> bool:
     """Returns whether a task's result shows a change that no earlier summary has reported."""
     if not result or not result.get("changed"):
         return False
     return not run.history or _digest(result) not in run.history["reported"]
 
 
-def changes(run: Run) -> t.Iterator[str]:
+def change_sentences(run: Run) -> t.Iterator[str]:
     """Yields a sentence for each kind of change that the run has made to the members, the cluster or the timer jobs."""
     names_by_wording: dict[str, set[str]] = {}
     for action, name in _notable_changes(run):
@@ -138,7 +138,7 @@ def changes(run: Run) -> t.Iterator[str]:
             sentence += f" to etcd {run.desired['version']}"
         yield f"{sentence}."
     for sentence, result_of in _RESULTS.items():
-        if any(is_new(run, result_of(host)) for host in run.everywhere):
+        if any(is_unreported_change(run, result_of(host)) for host in run.everywhere):
             yield sentence
     yield from _job_lines(run)
 
@@ -158,11 +158,11 @@ def _job_lines(run: Run) -> t.Iterator[str]:
 
 def _job_changes(run: Run, host_run: Run) -> t.Iterator[str]:
     """Yields a phrase for each timer job that the run has installed, changed or removed on one host."""
-    if host_run.scheduled and is_new(run, host_run.scheduled):
+    if host_run.scheduled and is_unreported_change(run, host_run.scheduled):
         for name, change in host_run.scheduled["changes"].items():
             yield f"{_JOB_WORDS[change]} the {KINDS[name].title}"
     for words, result in (("Corrected the timer of", host_run.corrected), ("Removed", host_run.unscheduled)):
-        if result and is_new(run, result):
+        if result and is_unreported_change(run, result):
             yield from (f"{words} the {KINDS[name].title}" for name in result["jobs"])
 
 
@@ -171,7 +171,7 @@ def _notable_changes(run: Run) -> t.Iterator[tuple[str, str]]:
 
     Omits what another change implies, such as the start and the files of a new member.
     """
-    recorded = applied(run)
+    recorded = applied_changes(run)
     joined = {name for action, name in recorded if action in _JOINED}
     explained = {name for action, name in recorded if action in ("upgrade", "downgrade", "renew", "trust")}
     implied = {"start": joined, "renew": joined, "trust": joined, "files": joined | explained, "install_script": joined}

@@ -18,8 +18,17 @@ from ..run.desired import desired_state
 from ..run.operations import PLAN
 from ..run.state import Run
 from ..tls.certificates import NO_CA, NO_CERTIFICATES
-from ..tls.signing import own_bundles, with_trust
-from .differences import CA, DEPENDENTS, HISTORY, JOB_STATE, difference, due_job, host_differences, job_differences
+from ..tls.signing import installed_bundles, with_trust
+from .differences import (
+    CA,
+    DEPENDENTS,
+    HISTORY,
+    JOB_STATE,
+    difference,
+    host_differences,
+    job_difference,
+    job_differences,
+)
 
 # The kind of difference for a member that lacks TLS.
 TLS = "tls"
@@ -74,14 +83,14 @@ def reason_not_to_compare(run: Run) -> str:
 def with_inspection(run: Run, observed: Observed, given_bundles: t.Sequence[str]) -> Run:
     """Returns the run's state with a new inspection result, and with the CA bundles that the host should have."""
     # The host's own bundles stand in for private CAs, as in every run without their keys.
-    bundles = given_bundles or own_bundles(run, observed)
+    bundles = given_bundles or installed_bundles(run, observed)
     return run.updated(observed=with_trust(observed, bundles), ca={**NO_CA, "bundles": dict(zip(CAS, bundles))})
 
 
 def missing_protections(run: Run) -> list[DifferenceData]:
     """Returns the differences for missing TLS and timer jobs, which need neither other hosts nor valid variables."""
-    wanted = (job for job in jobs.managed(run) if job["calendar"])
-    return [*_plaintext_differences(run), *(due_job(run, job) for job in wanted if jobs.is_missing(run, job))]
+    wanted = (job for job in jobs.jobs_in_scope(run) if job["calendar"])
+    return [*_plaintext_differences(run), *(job_difference(run, job) for job in wanted if jobs.is_missing(run, job))]
 
 
 def all_differences(run: Run, read: Reader) -> list[DifferenceData]:

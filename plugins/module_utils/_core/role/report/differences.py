@@ -16,7 +16,7 @@ from ...deploy.authentication import ENABLE, SET_ROOT_PASSWORD
 from ...records.desired import JobData
 from ...records.steps import DifferenceData
 from ...tls.ca_state import Reader
-from ..clients.clients import client_accounts, client_updates, inspected
+from ..clients.clients import client_accounts, client_updates, inspected_targets
 from ..identity.host_history import due_record
 from ..install import jobs
 from ..install.etcdctl import due_script
@@ -105,10 +105,10 @@ def _installation_differences(run: Run) -> list[DifferenceData]:
 def job_differences(run: Run) -> list[DifferenceData]:
     """Returns a difference for each timer job that must be installed, updated, started or removed."""
     removed = (difference(f"- remove the {jobs.timer_label(job)}", OTHER, job["name"]) for job in jobs.to_remove(run))
-    return [*(due_job(run, job) for job in jobs.to_install(run)), *removed]
+    return [*(job_difference(run, job) for job in jobs.to_install(run)), *removed]
 
 
-def due_job(run: Run, job: JobData) -> DifferenceData:
+def job_difference(run: Run, job: JobData) -> DifferenceData:
     """Returns the difference for a timer job that must be installed, started or updated."""
     change = jobs.due_change(run, job)
     if change == jobs.INSTALL:
@@ -121,7 +121,7 @@ def due_job(run: Run, job: JobData) -> DifferenceData:
 def outdated_jobs(run: Run, differences: t.Iterable[DifferenceData]) -> list[JobData]:
     """Returns the installed jobs that differ from the inventory, and so may have another root password."""
     names = {entry["subject"] for entry in differences if entry["kind"] == OTHER}
-    return [job for job in jobs.installed(run) if job["name"] in names and job["calendar"] and run.root_password]
+    return [job for job in jobs.installed_jobs(run) if job["name"] in names and job["calendar"] and run.root_password]
 
 
 def login_differences(run: Run, job: JobData, config_text: str) -> list[DifferenceData]:
@@ -166,7 +166,7 @@ def initial_access(run: Run) -> list[DifferenceData]:
 
 def client_differences(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
     """Yields (host, difference) for each file, certificate or reload that a managed client needs."""
-    states = {target["label"]: state for target, state in inspected(run)}
+    states = {target["label"]: state for target, state in inspected_targets(run)}
     for update in client_updates(run):
         changes = [f"~ write {path} for" for path in states[update["label"]]["changed_paths"]]
         if update["issued"] is not None:
@@ -175,7 +175,7 @@ def client_differences(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
             yield update["host"], difference(f"{change} the client {update['name']}", OTHER, update["name"])
 
 
-def on_hosts(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
+def differences_on_hosts(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
     """Yields (host, difference) for everything that the host checks and the firewall check before the plan found."""
     for host_run in run.everywhere:
         differences = list(host_run.checked["differences"])
@@ -197,7 +197,7 @@ def closing_text(run: Run, changes: t.Sequence[str], unknown: t.Sequence[str]) -
     return "\n".join([run.plan["text"], *parts])
 
 
-def listed(differences: t.Iterable[tuple[str, DifferenceData]]) -> list[str]:
+def difference_lines(differences: t.Iterable[tuple[str, DifferenceData]]) -> list[str]:
     """Returns one line for each distinct change, with the hosts that need it.
 
     `differences` has (host, difference) pairs. The host is empty for a change to the whole cluster.

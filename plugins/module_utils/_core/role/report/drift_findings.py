@@ -28,7 +28,7 @@ from .differences import (
     PREVIOUS_JOB_LOGIN,
     ROOT_PASSWORD,
     SCHEDULE,
-    listed,
+    difference_lines,
 )
 
 # Differences from the inventory, each with its host, which is empty for the cluster.
@@ -109,7 +109,7 @@ def _finding(run: Run, code: str, message: str, step: Text, differences: HostDif
     member = ""
     if len(hosts) == 1 and hosts[0]:
         member = run.of(hosts[0]).member_name
-    return Finding(code, message, step, member, tuple(listed(differences)))
+    return Finding(code, message, step, member, tuple(difference_lines(differences)))
 
 
 def _is_foreign(run: Run) -> bool:

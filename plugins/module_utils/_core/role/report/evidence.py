@@ -18,7 +18,7 @@ from ...state.finding import Finding
 from ...state.hosts import ABSENT, EMPTY, STAGED
 from ..data.rebuild import usable_data
 from ..existing.ownership import is_operable
-from ..identity.host_history import identification
+from ..identity.host_history import identify_group
 from ..identity.identity_report import context_of
 from ..run.group import connection
 from ..run.state import Run, unique
@@ -104,7 +104,7 @@ def _as_list(value: object) -> list[str]:
     return str(value).split(",")
 
 
-def observation(
+def build_observation(
     run: Run, cluster: Result, inspected: t.Mapping[str, Observed], identity: t.Sequence[Finding] = ()
 ) -> Observation:
     """Returns the input of a diagnosis, in which each host is a member's, blank, unreachable, failed or skipped.
@@ -113,7 +113,7 @@ def observation(
     findings on whether the hosts belong to the expected cluster.
     """
     # The identity check reports the hosts of other clusters, and has the advice for them.
-    in_other_clusters = () if run.maybe_move else identification(run).other_hosts
+    in_other_clusters = () if run.maybe_move else identify_group(run).other_hosts
     members = {
         host: _member_host(run.of(host), observed)
         for host, observed in inspected.items()

@@ -12,17 +12,17 @@ from ...diagnosis.diagnose import Diagnosis, diagnose
 from ...diagnosis.manual import bring_back
 from ...diagnosis.observation import Observation, Result
 from ...diagnosis.offers import Objection, Offer, objection_in, offers_in
-from ...diagnosis.stored_data import other_directory
+from ...diagnosis.stored_data import wrong_directory_findings
 from ...output.report import refusal_result
 from ...records.discovery import Data
 from ...refusals import refusal as codes
 from ...refusals.advice import FOREIGN, Advice
-from ...refusals.refusal import Refusal, combined
+from ...refusals.refusal import Refusal, combine_refusals
 from ..data.rebuild import usable_data
 from ..identity.identity import variable_problems
 from ..install.addresses import check_own_address
-from ..run.cluster_checks import mixed_group
-from ..run.host_prerequisites import overridden_settings
+from ..run.cluster_checks import check_mixed_group
+from ..run.host_prerequisites import check_overridden_settings
 from ..run.operations import OPERATIONS
 from ..run.requests import recovery_host
 from ..run.state import Run, label
@@ -63,7 +63,7 @@ def objection_to(run: Run, observation: Observation, offer: Offer, planners: Pla
     """Returns why a suggested playbook would refuse to run. None if it would not, or if that cannot be verified."""
     refusals = _preflight_refusals(run, observation, offer)
     if refusals:
-        return objection_in(refusal_result(combined(refusals)), observation.context)
+        return objection_in(refusal_result(combine_refusals(refusals)), observation.context)
     # The plan of a restore needs the snapshot, which the operator selects.
     if offer.is_prepared or offer.playbook == "restore":
         return None
@@ -86,7 +86,7 @@ def _preflight_refusals(run: Run, observation: Observation, offer: Offer) -> lis
         if not (guard & operation.exempt or refusal.is_accepted(accepted))
     ]
     if operation.deploys or operation.starts_members:
-        refusals += mixed_group(run)
+        refusals += check_mixed_group(run)
         # The planner finds these too, but only if the inventory lets it query the cluster.
         refusals += _moved_directory_refusals(observation)
         if observation.unreachable and not (operation.uses_survivor or offer.is_prepared):
@@ -94,7 +94,7 @@ def _preflight_refusals(run: Run, observation: Observation, offer: Offer) -> lis
             refusals.append(Refusal(codes.HOST_UNREACHABLE, "it needs every host of the group", step))
     if offer.playbook in ("deploy", "replace") and observation.context != FOREIGN:
         for host in run.everywhere:
-            refusals += overridden_settings(host)
+            refusals += check_overridden_settings(host)
         if not offer.is_prepared:
             for host in run.everywhere:
                 refusals += check_own_address(host)
@@ -104,7 +104,7 @@ def _preflight_refusals(run: Run, observation: Observation, offer: Offer) -> lis
 def _moved_directory_refusals(observation: Observation) -> t.Iterator[Refusal]:
     """Yields a refusal for each member whose data is in another directory than the inventory says."""
     for host in observation.hosts:
-        for finding in other_directory(host):
+        for finding in wrong_directory_findings(host):
             yield Refusal(finding.code, finding.message.rstrip("."), finding.next_step)
 
 

@@ -9,7 +9,7 @@ import typing as t
 
 from ...discovery.pods import parked_path
 from ...tls.ca_state import SIGNING, TRUSTED
-from ...tls.expiry import Expiring, expiring_on, expiry_lines
+from ...tls.expiry import ExpiringCertificate, expiring_on, expiry_lines
 from ..clients.client_checks import client_notes
 from ..clients.clients import has_clients
 from ..data import disposal, former_hosts, key_restore, quota, restoration
@@ -35,7 +35,7 @@ from ..run.operations import (
 )
 from ..run.state import Run
 from . import uninstall_summary
-from .changes import applied, is_new
+from .changes import applied_changes, is_unreported_change
 
 CHANGE = "changes"
 NEXT_STEP = "next_steps"
@@ -60,13 +60,13 @@ def _new_endpoints_note(run: Run) -> tuple[str, str]:
 
 def _deploy_notes(run: Run) -> Notes:
     """Yields the summary's notes for `deploy` and `replace`: leftover data and secrets, new endpoints and versions."""
-    added = {name for action, name in applied(run) if action == "promote"}
+    added = {name for action, name in applied_changes(run) if action == "promote"}
     yield from _remaining_data_notes(run, [name for name in run.host_of if name in added])
     if rebuilds_foreign(run):
         yield from _disabled_unit_notes(run, added)
-    elif any(action in ("promote", "remove") for action, _name in applied(run)) and not _only_rebuilds(run):
+    elif any(action in ("promote", "remove") for action, _name in applied_changes(run)) and not _only_rebuilds(run):
         yield _new_endpoints_note(run)
-    gone = [name for action, name in applied(run) if action == "remove" and name not in run.host_of]
+    gone = [name for action, name in applied_changes(run) if action == "remove" and name not in run.host_of]
     yield from _secret_notes(run, gone)
     yield from map(_next_step, version_difference(run))
 
@@ -124,7 +124,7 @@ def _remaining_data_notes(run: Run, names: t.Iterable[str]) -> Notes:
         if restored:
             kept.update(restored["kept"])
         if not run.check_mode:
-            kept.update(disposal.kept_paths(disposal.planned(run), host))
+            kept.update(disposal.kept_paths(disposal.decided_disposal(run), host))
         if kept:
             hosts_by_paths.setdefault(", ".join(sorted(kept)), []).append(host)
     if hosts_by_paths:
@@ -139,7 +139,7 @@ def _removed_data_notes(run: Run, name: str) -> Notes:
     options = host_run.options
     observed = host_run.observed
     wiped = host_run.wiped
-    is_kept = bool(disposal.kept_paths(disposal.planned(run), host))
+    is_kept = bool(disposal.kept_paths(disposal.decided_disposal(run), host))
     if wiped and wiped["deleted"]:
         verb = "Set aside" if is_kept else "Deleted"
         yield _change(f"{verb} the data of {name}: {', '.join(wiped['deleted'])} on {host}.")
@@ -186,8 +186,8 @@ def _restore_notes(run: Run) -> Notes:
     if replay:
         directory = run.of(replay["host"]).options["backup_host_dir"]
         yield _change(f"The replayed snapshot is saved in {directory} on {replay['host']}.")
-    if disposal.planned(run)["takes_backup"] and not is_new(run, run.maybe_backup_run):
-        yield _change(disposal.missing_backup(run, disposal.planned(run), "the backup has failed"))
+    if disposal.decided_disposal(run)["takes_backup"] and not is_unreported_change(run, run.maybe_backup_run):
+        yield _change(disposal.missing_backup_text(run, disposal.decided_disposal(run), "the backup has failed"))
     yield from _remaining_data_notes(run, run.host_of)
 
 
@@ -219,7 +219,7 @@ def _recovery_notes(run: Run) -> Notes:
 def _restored_cluster_notes(run: Run) -> Notes:
     """Yields the summary's notes on the root password, the authentication and the quota of a restored cluster."""
     has_new_password = run.restored and run.restored["root_password_replaced"]
-    if has_new_password and any(action == "restore" for action, _name in applied(run)):
+    if has_new_password and any(action == "restore" for action, _name in applied_changes(run)):
         yield _change(
             "Root has the password in etcd_cluster_root_password. Unmanaged users have those of the snapshot."
         )
@@ -287,7 +287,7 @@ def _rotation_notes(run: Run) -> Notes:
             f"etcd_cluster_clients a certificate from {run.options['ca_dir']}/new-signing/ca.crt, then run the "
             f"playbook again without {' and '.join(pauses)}."
         )
-    elif not is_new(run, run.ca_created):
+    elif not is_unreported_change(run, run.ca_created):
         yield _next_step(
             "This run finished an earlier rotation and created no new CAs. Run it again to replace the current CAs."
         )
@@ -324,7 +324,7 @@ def _adoption_notes(run: Run) -> Notes:
 
 
 def _uninstall_notes(run: Run) -> Notes:
-    yield from map(_change, uninstall_summary.removed(run))
+    yield from map(_change, uninstall_summary.removal_lines(run))
     has_data = any(host.uninstalled and host.observed["host"]["data_dir"]["state"] == "data" for host in run.everywhere)
     if has_data and not run.options["wipe_stale_data"]:
         yield _next_step(
@@ -360,21 +360,21 @@ def preview_notes(run: Run) -> list[str]:
     return []
 
 
-def notes(run: Run) -> Notes:
+def summary_notes(run: Run) -> Notes:
     """Yields the playbook's notes for its summary, each as a pair of CHANGE or NEXT_STEP and a text."""
     if run.operation in _BY_OPERATION:
         yield from _BY_OPERATION[run.operation](run)
     if run.operation.restores:
         yield from _restored_cluster_notes(run)
     if run.operation.restores or run.operation.removes_cluster:
-        yield from map(_change, disposal.warnings(run, disposal.planned(run)))
+        yield from map(_change, disposal.warnings(run, disposal.decided_disposal(run)))
     if run.excluded and run.plan["deferred"] and not run.operation.selects_members:
         yield _next_step(
             f"The change is pending on {', '.join(run.plan['deferred'])}. Run the playbook without --limit."
         )
-    if is_new(run, run.maybe_backup_run) and not run.desired["backup"]["src"]:
+    if is_unreported_change(run, run.maybe_backup_run) and not run.desired["backup"]["src"]:
         yield _change(f"This run has backed up the cluster to {run.backup_run['snapshot']['path']}.")
-    if is_new(run, run.maybe_backup_run) and run.backup_run.get("removed"):
+    if is_unreported_change(run, run.maybe_backup_run) and run.backup_run.get("removed"):
         yield _change(f"Deleted the backups beyond the retention: {', '.join(run.backup_run['removed'])}.")
     if not run.operation.removes_cluster:
         yield from _upkeep_notes(run)
@@ -383,12 +383,12 @@ def notes(run: Run) -> Notes:
 def _upkeep_notes(run: Run) -> Notes:
     """Yields next steps for missing etcdctl scripts, another tool's expiring certificates, and the managed clients."""
     without_script = [host.host for host in run.everywhere if host.desired["manages_host"] and not script_path(host)]
-    if without_script and applied(run):
+    if without_script and applied_changes(run):
         yield _next_step(
             f"{', '.join(without_script)} has no etcdctl script: /usr/local/bin is not writable, or its name is taken."
         )
     if run.desired["host_certificates"]:
-        expiring: list[Expiring] = []
+        expiring: list[ExpiringCertificate] = []
         for observed in run.reachable.values():
             expiring += expiring_on(observed)
         yield from map(_next_step, expiry_lines(expiring, "Renew it with the tool that maintains it."))

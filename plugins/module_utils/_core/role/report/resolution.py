@@ -26,7 +26,7 @@ def concerns_in(status: Result) -> list[Finding]:
     return [finding_of(finding) for finding in status.get("findings", ()) if finding["code"] in codes]
 
 
-def unresolved(run: Run, status: Result, findings: t.Sequence[Finding]) -> list[Finding]:
+def unresolved_findings(run: Run, status: Result, findings: t.Sequence[Finding]) -> list[Finding]:
     """Returns the health findings that will still apply after this run has made its change."""
     lasting = [finding for finding in findings if not _resolves(run, status, finding)]
     # A symptom ends with the last of its causes.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...output.lines import labeled
+from ...output.lines import labeled_lines
 from ...records.cluster import Membership
 from ...records.steps import SummaryData
 from ...state.quorum import Quorum
@@ -16,10 +16,10 @@ from ..clients.endpoints import voter_endpoints
 from ..install.etcdctl import script_path
 from ..run.group import query_host
 from ..run.state import Run, label, unique
-from ..tls.signing import keyless
-from .changes import applied, changes
-from .outcomes import CHANGE, NEXT_STEP, notes, preview_notes
-from .uninstall_summary import affected, remains
+from ..tls.signing import keyless_state
+from .changes import applied_changes, change_sentences
+from .outcomes import CHANGE, NEXT_STEP, preview_notes, summary_notes
+from .uninstall_summary import affected_lines, leftover_lines
 
 # Whether a path exists on the controller.
 Exists = t.Callable[[str], bool]
@@ -48,7 +48,7 @@ def _has_ca_keys(run: Run, exists: Exists) -> bool:
     """Returns whether the CA directory is known to hold the keys of the cluster's private CAs."""
     if not (run.desired["private_ca"] and run.options.get("ca_dir")):
         return False
-    if run.maybe_checked and keyless(run):
+    if run.maybe_checked and keyless_state(run):
         return False
     # Only a run that issues certificates has read or created the CAs on another host.
     if run.desired["ca_is_remote"]:
@@ -79,7 +79,7 @@ def _backup_reminders(run: Run, exists: Exists) -> t.Iterator[str]:
 def _etcdctl_examples(run: Run) -> list[str]:
     """Returns an example command for each etcdctl wrapper script that the run has installed, with its hosts."""
     hosts_by_path: dict[str, list[str]] = {}
-    for action, name in applied(run):
+    for action, name in applied_changes(run):
         if action == "install_script":
             host_run = run.of_member(name)
             hosts_by_path.setdefault(script_path(host_run), []).append(host_run.host)
@@ -94,15 +94,15 @@ def summary(run: Run, state: Membership | None, exists: Exists) -> SummaryData:
     """
     uninstall_sections: SummaryData = {}
     if run.operation.removes_cluster:
-        uninstall_sections = {"remains": remains(run), "affected": affected(run)}
+        uninstall_sections = {"remains": leftover_lines(run), "affected": affected_lines(run)}
     if run.desired["read_only"]:
         return {**uninstall_sections, "next_steps": preview_notes(run)}
-    playbook_notes = list(notes(run))
+    playbook_notes = list(summary_notes(run))
     members = state.get("members", []) if state else []
     return {
         "name": run.options.get("name", ""),
         "playbook": run.operation.playbook,
-        "changes": [*changes(run), *(text for kind, text in playbook_notes if kind == CHANGE)],
+        "changes": [*change_sentences(run), *(text for kind, text in playbook_notes if kind == CHANGE)],
         "quorum": state.get("quorum") if state else None,
         "unhealthy": [label(member) for member in members if not member["healthy"]],
         "endpoints": voter_endpoints(run, members),
@@ -121,9 +121,11 @@ def summary_text(data: SummaryData) -> str:
         "Next": data["next_steps"],
     }
     if "changes" not in data:
-        return "\n".join(labeled(closing_sections))
+        return "\n".join(labeled_lines(closing_sections))
     if "remains" in data:
-        return "\n".join(labeled({"Changes": data["changes"] or ["The cluster is not installed."], **closing_sections}))
+        return "\n".join(
+            labeled_lines({"Changes": data["changes"] or ["The cluster is not installed."], **closing_sections})
+        )
     quorum = data["quorum"]
     if quorum:
         health = [str(Quorum(quorum["voters"], quorum["healthy"], quorum["fault_tolerance"]))]
@@ -139,4 +141,4 @@ def summary_text(data: SummaryData) -> str:
         "Back up": data["back_up"] if data["changes"] else [],
         **closing_sections,
     }
-    return "\n".join(labeled(sections))
+    return "\n".join(labeled_lines(sections))

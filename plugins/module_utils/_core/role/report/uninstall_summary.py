@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ..clients.clients import client_targets
-from ..data.disposal import kept_paths, planned
+from ..data.disposal import decided_disposal, kept_paths
 from ..data.uninstall import is_installed
 from ..run.state import Run
 
@@ -30,14 +30,14 @@ def _removed_on_host(run: Run) -> t.Iterator[str]:
     if result and result["packages"]:
         yield f"Removed the packages {', '.join(result['packages'])}"
     if result and result["wiped"]:
-        kept = ", ".join(kept_paths(planned(run), run.host))
+        kept = ", ".join(kept_paths(decided_disposal(run), run.host))
         if kept:
             yield f"Set the data aside as {kept}"
         else:
             yield f"Deleted the data in {', '.join(run.desired['disks'])}"
 
 
-def removed(run: Run) -> list[str]:
+def removal_lines(run: Run) -> list[str]:
     """Returns the summary's lines on what `uninstall` has removed from which hosts."""
     return [f"{line}." for line in _lines_with_hosts(run, _removed_on_host)]
 
@@ -51,7 +51,7 @@ def _left_on_host(run: Run) -> t.Iterator[str]:
             yield f"The firewall rules for the ports {', '.join(run.desired['firewall_ports'])}"
 
 
-def remains(run: Run) -> list[str]:
+def leftover_lines(run: Run) -> list[str]:
     """Returns the summary's lines on what `uninstall` leaves on the hosts and on the controller."""
     options = run.options
     desired = run.desired
@@ -63,7 +63,7 @@ def remains(run: Run) -> list[str]:
     return lines
 
 
-def affected(run: Run) -> list[str]:
+def affected_lines(run: Run) -> list[str]:
     """Returns the summary's lines on the systemd units and the clients that lose etcd through `uninstall`."""
     units = _lines_with_hosts(run, lambda host: host.observed["service"]["dependents"])
     return [

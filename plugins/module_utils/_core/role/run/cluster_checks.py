@@ -10,20 +10,20 @@ import typing as t
 from ...records.cluster import MemberData, MemberIdentity, StatusData
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import Text, advise, either, in_order, joined
+from ...refusals.advice import Text, advise, either, in_order, join_advice
 from ...refusals.failure import RESTART_FAILED, VERIFICATION_FAILED, Failure
-from ...refusals.refusal import Refusal, from_problems
+from ...refusals.refusal import Refusal, refusals_from_problems
 from ...refusals.remedy import BRING_BACK, DROP_HOST, Command
 from ...tls.certificates import ROTATE_FIRST
-from ..clients.client_checks import unattended_clients
+from ..clients.client_checks import check_client_urls_stay_open
 from ..data.rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
 from ..existing.neighbors import check_neighbors
 from ..existing.startable import check_disks, check_units
 from ..identity.identity_advice import neighbor_step
-from ..tls.signing import check_signing, keyless, lacks_keys, unusable_ca_dir
+from ..tls.signing import check_signing, keyless_state, lacks_keys, unusable_ca_dir
 from . import limit
 from .group import first_host, query_host
-from .host_prerequisites import client_certificate, host_preflight
+from .host_prerequisites import check_client_certificate, host_preflight
 from .play import no_group_host
 from .state import Run, find_named, label
 
@@ -34,7 +34,7 @@ _COMPLETE_GROUP = (
 )
 
 
-def tls_options(run: Run) -> t.Iterator[Refusal]:
+def check_tls_options(run: Run) -> t.Iterator[Refusal]:
     """Refuses a certificate rotation or a TLS migration that the TLS variables do not allow."""
     rotates = run.operation.rotates_certificates
     if rotates and not run.options["tls"]:
@@ -60,7 +60,7 @@ def tls_options(run: Run) -> t.Iterator[Refusal]:
         )
 
 
-def monitoring_targets(run: Run, in_lockstep: bool = True) -> t.Iterator[Refusal]:
+def check_monitoring_targets(run: Run, in_lockstep: bool = True) -> t.Iterator[Refusal]:
     """Refuses to write the monitoring files without a directory for them, or for only a part of the group."""
     if not run.options["monitoring_dir"]:
         yield Refusal(
@@ -80,10 +80,10 @@ def monitoring_targets(run: Run, in_lockstep: bool = True) -> t.Iterator[Refusal
         )
 
 
-def reachable_hosts(run: Run) -> t.Iterator[Refusal]:
+def check_reachable_hosts(run: Run) -> t.Iterator[Refusal]:
     """Refuses a run that has no reachable host from which it can query the cluster."""
     if run.hosts:
-        yield from client_certificate(query_host(run), run.options_of[query_host(run)])
+        yield from check_client_certificate(query_host(run), run.options_of[query_host(run)])
         return
     refusal = no_group_host(run)
     if refusal:
@@ -110,7 +110,7 @@ def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
     desired = run.desired
     certificates = run.certificate_plan
     yield from check_units(run)
-    for refusal in mixed_group(run):
+    for refusal in check_mixed_group(run):
         yield refusal
         return
     yield from check_same_host(run)
@@ -119,7 +119,7 @@ def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
         yield from _check_ca_keys(run)
     elif not desired["manages_certificates"] and certificates["ca_causes"]:
         problem = " ".join(certificates["ca_causes"])
-        yield from from_problems(codes.UNUSABLE_CERTIFICATE, [problem], ROTATE_FIRST)
+        yield from refusals_from_problems(codes.UNUSABLE_CERTIFICATE, [problem], ROTATE_FIRST)
     unknown = [name for name in run.options["members"] if name not in run.host_of]
     if unknown and run.operation.selects_members:
         yield Refusal(
@@ -130,7 +130,7 @@ def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
         )
 
 
-def mixed_group(run: Run) -> t.Iterator[Refusal]:
+def check_mixed_group(run: Run) -> t.Iterator[Refusal]:
     """Refuses a group in which another tool manages etcd on some hosts, but not on all."""
     foreign = [host for host in run.reachable if run.options_of[host]["desired"]["is_foreign"]]
     others = [host for host in run.reachable if host not in foreign]
@@ -146,19 +146,19 @@ def mixed_group(run: Run) -> t.Iterator[Refusal]:
 
 def _check_ca_keys(run: Run) -> t.Iterator[Refusal]:
     """Refuses a run that must sign certificates, but can neither use nor create the keys of the private CAs."""
-    without_keys = keyless(run)
+    without_keys = keyless_state(run)
     if without_keys:
         yield from check_signing(run, without_keys)
     elif lacks_keys(run) and run.ca["exists"]:
         # No host has certificates yet.
         step = "If the keys are lost, set etcd_cluster_ca_dir to a new directory. The role creates new CAs there."
         problems = run.ca["problems"] or [f"{run.options['ca_dir']} lacks a usable CA key"]
-        yield from from_problems(codes.CA_LOST, problems, step)
+        yield from refusals_from_problems(codes.CA_LOST, problems, step)
     elif lacks_keys(run):
         yield from unusable_ca_dir(run.ca["problems"])
 
 
-def started_members(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refusal]:
+def check_members_started(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refusal]:
     """Refuses a TLS migration for each host that has no started member in the member list."""
     started = [member["name"] for member in members if member["client_urls"]]
     for name in run.host_of:
@@ -166,7 +166,7 @@ def started_members(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Ref
             yield Refusal(codes.INVENTORY_DIFFERS, f"{name} is not a started member", _DEPLOY_PLAINTEXT)
 
 
-def silent_members(run: Run) -> Failure | None:
+def verify_members_respond(run: Run) -> Failure | None:
     """Returns a failure if members still do not respond in the second plan, which follows their start."""
     if not run.second_pass or run.plan["complete"]:
         return None
@@ -174,7 +174,7 @@ def silent_members(run: Run) -> Failure | None:
     return Failure(RESTART_FAILED, "The members were started but do not respond", step)
 
 
-def plan_scope(run: Run) -> t.Iterator[Refusal]:
+def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
     """Refuses a plan that does more than the entry point is meant to do, or that the hosts or clients cannot follow."""
     plan = run.plan
     operation = run.operation
@@ -183,9 +183,9 @@ def plan_scope(run: Run) -> t.Iterator[Refusal]:
         yield from _check_unclaimed_data(run)
     yield from check_disks(run)
     yield from check_neighbors(run)
-    yield from unattended_clients(run)
+    yield from check_client_urls_stay_open(run)
     yield from limit.check_client_urls(run)
-    if silent_members(run):
+    if verify_members_respond(run):
         return
     # A stopped member is a symptom, which gets a diagnosis.
     code = codes.MEMBER_UNHEALTHY if plan["start"] else codes.INVENTORY_DIFFERS
@@ -210,7 +210,9 @@ def plan_scope(run: Run) -> t.Iterator[Refusal]:
 
 
 def _removal_commands(members: t.Iterable[MemberIdentity]) -> Text:
-    return joined("; ", (terms.playbook("remove", member=member["name"] or f"0x{member['id']}") for member in members))
+    return join_advice(
+        "; ", (terms.playbook("remove", member=member["name"] or f"0x{member['id']}") for member in members)
+    )
 
 
 def _check_reboot(run: Run, actions: set[str]) -> t.Iterator[Refusal]:
@@ -303,7 +305,7 @@ def _check_replacement(run: Run) -> t.Iterator[Refusal]:
         )
 
 
-def removed_member(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refusal]:
+def check_member_removed(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refusal]:
     """Refuses to stop the host of the removed member if it belongs to one of the remaining `members`.
 
     That member may be unnamed because it never started, or may run under another name.
@@ -323,7 +325,7 @@ def removed_member(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refu
             )
 
 
-def healthy_voters(run: Run, status: StatusData) -> Failure | None:
+def verify_healthy_voters(run: Run, status: StatusData) -> Failure | None:
     """Returns a failure unless every host has a healthy voting member. Members without a host may remain."""
     unfinished = {move["action"] for move in status["plan"]} - {"remove", "move_leader"}
     unhealthy = any(not member["healthy"] for member in status["members"] if member["name"] in run.host_of)

@@ -36,7 +36,7 @@ def is_first_plan_current(run: Run, previous_runs: t.Mapping[str, str]) -> bool:
     return run.maybe_plan is not None and (run.check_mode or previous_runs == last_runs)
 
 
-def authenticates(run: Run) -> bool:
+def ensures_authentication(run: Run) -> bool:
     """Returns whether the run ensures that authentication is enabled, with the inventory's root password."""
     return bool(run.desired["manages_authentication"] and run.root_password)
 
@@ -47,9 +47,9 @@ def has_unverified_login(run: Run) -> bool:
     The run's own queries may have used the previous password, or none: older versions respond to anybody. A restore
     verifies the password in the data that it stages, and a repeated one stages none.
     """
-    if authenticates(run) or (run.operation.restores and run.plan["restore"]):
+    if ensures_authentication(run) or (run.operation.restores and run.plan["restore"]):
         return False
-    return bool(run.root_password or (not run.desired["is_foreign"] and jobs.installed(run)))
+    return bool(run.root_password or (not run.desired["is_foreign"] and jobs.installed_jobs(run)))
 
 
 def checks_host_certificates(run: Run) -> bool:
@@ -68,7 +68,7 @@ def conditions(run: Run) -> Conditions:
     needs_version = lacks_binaries(run) and not run.check_mode and (plan["cluster_id"] or run.operation.uses_survivor)
     plans_clients = has_clients(run) and (run.operation.plans_clients or run.whole_rotation)
     has_schedule = any(map(jobs.has_jobs, run.everywhere))
-    has_features = authenticates(run) or has_clients(run)
+    has_features = ensures_authentication(run) or has_clients(run)
     return {
         "has_work": bool(plan["changed"] or any(host.checked["differences"] for host in run.everywhere)),
         "has_quorum": has_quorum(plan),

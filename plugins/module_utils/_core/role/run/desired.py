@@ -18,7 +18,7 @@ from ...records.discovery import Data
 from ...records.options import Options
 from ...service.jobs import KINDS, STATE_DIR
 from ..existing.foreign import foreign_state, host_credentials
-from ..existing.selection import operates
+from ..existing.selection import stays_foreign
 from ..install.installation import installation_state
 from ..install.jobs import desired_job, managed_jobs
 from ..tls.host_certificates import HOST, host_tls_state
@@ -45,7 +45,7 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
     options = t.cast(Options, defaultdict(str, parsed))
     operation = ops.OPERATIONS[entry_point]
     paths = _paths(options)
-    is_foreign = operates(options["instance"], entry_point)
+    is_foreign = stays_foreign(options["instance"], entry_point)
     mode = _mode(options, operation, check_mode, is_foreign)
     tls = _tls(options, paths["pki"])
     desired: Desired = {

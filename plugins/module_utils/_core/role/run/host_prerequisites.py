@@ -10,7 +10,7 @@ import typing as t
 
 from ...config.architecture import UNSUPPORTED_ARCH
 from ...config.environment import environment_of
-from ...discovery.renewal import blocking_files, renewal_advice
+from ...discovery.renewal import renewal_advice, required_expired_files
 from ...records.options import Options
 from ...records.snapshots import DirectoryData, Restored
 from ...refusals import refusal as codes
@@ -20,8 +20,8 @@ from ...refusals.failure import VERIFICATION_FAILED, Failure
 from ...refusals.refusal import Refusal, invalid_variables
 from ...state.finding import Finding
 from ...state.sizes import size_text
-from ...state.versions import same_release
-from ..existing.adoption import check_trusted_cas, instances_of
+from ...state.versions import is_same_release
+from ..existing.adoption import check_trusted_cas, foreign_instances
 from ..install.addresses import check_own_address
 from ..install.installation import check_source
 from .group import unusable_files
@@ -40,11 +40,11 @@ _VERSION_REMEDIES = {
 }
 
 
-def client_certificate(host: str, options: Options) -> t.Iterator[Refusal]:
+def check_client_certificate(host: str, options: Options) -> t.Iterator[Refusal]:
     """Refuses a host that has no valid client certificate, if etcd requires one."""
     if options["desired"]["lacks_client_certificate"]:
         instance = options["instance"]
-        step = renewal_advice([instance]) if blocking_files(instance) else _NAME_CLIENT_CERTIFICATE
+        step = renewal_advice([instance]) if required_expired_files(instance) else _NAME_CLIENT_CERTIFICATE
         message = f"etcd requires a client certificate, and no valid one was found on {host}"
         yield Refusal(codes.UNUSABLE_CERTIFICATE, message, step)
 
@@ -57,13 +57,13 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
     observed = run.observed
     yield from _check_unit_file(run)
     if run.desired["is_foreign"]:
-        yield from client_certificate(run.host, run.options)
+        yield from check_client_certificate(run.host, run.options)
         yield from _check_foreign_files(run)
         return
     yield from check_trusted_cas(run)
     # A restore is not held up by a setting, and verifies those that it starts the members with.
     if run.desired["manages_authentication"]:
-        yield from overridden_settings(run)
+        yield from check_overridden_settings(run)
     if run.desired["manages_host"]:
         yield from check_own_address(run)
     if run.operation.installs:
@@ -101,7 +101,7 @@ def _check_unit_file(run: Run) -> t.Iterator[Refusal]:
             yield Refusal(codes.INVENTORY_DIFFERS, message, "Run quorum.etcd.deploy first.")
 
 
-def overridden_settings(run: Run) -> t.Iterator[Refusal]:
+def check_overridden_settings(run: Run) -> t.Iterator[Refusal]:
     """Refuses a host on which other files, such as systemd drop-ins, override the inventory's settings of etcd."""
     options = run.options
     desired = run.desired
@@ -134,7 +134,7 @@ def _check_foreign_files(run: Run) -> t.Iterator[Refusal]:
             yield Refusal(
                 codes.UNUSABLE_CERTIFICATE,
                 f"{certificate['path']} on {run.host} has expired, so the member could not rejoin after a restart",
-                renewal_advice(list(instances_of(run).values())),
+                renewal_advice(list(foreign_instances(run).values())),
             )
     if run.operation.restores and not (run.observed["version"] or run.desired["image"]):
         yield missing_binary(run)
@@ -150,7 +150,7 @@ def missing_binary(run: Run) -> Refusal:
     return Refusal(codes.BINARY_UNAVAILABLE, f"there is no working etcd at {run.desired['binary']} on {run.host}", step)
 
 
-def broken_package(run: Run) -> t.Iterator[Refusal]:
+def check_packaged_binary(run: Run) -> t.Iterator[Refusal]:
     """Refuses a host that has no working etcd after its packages were installed.
 
     A package manager does not check the files of a package that is installed already.
@@ -187,16 +187,16 @@ def dependent_findings(run: Run) -> list[Finding]:
     ]
 
 
-def binary_version(run: Run, binary: str, version: str | None) -> t.Iterator[Refusal]:
+def check_binary_version(run: Run, binary: str, version: str | None) -> t.Iterator[Refusal]:
     """Refuses a binary whose version is not the requested one. `version` is None if the file is not etcd."""
     wanted = run.desired["version"]
-    if not same_release(version or "", wanted):
+    if not is_same_release(version or "", wanted):
         actual = f"etcd {version}" if version else "not an etcd binary"
         message = f"{binary} is {actual}, but etcd {wanted} was requested"
         yield Refusal(codes.BINARY_UNAVAILABLE, message, _VERSION_REMEDIES[run.options["install_from"]])
 
 
-def disk_space(run: Run, path: str, needed: int, free: int) -> t.Iterator[Refusal]:
+def check_disk_space(run: Run, path: str, needed: int, free: int) -> t.Iterator[Refusal]:
     """Refuses the run if fewer bytes are free than needed."""
     if free < needed:
         yield Refusal(
@@ -233,7 +233,7 @@ def download_failure(run: Run, cause: str, free: int | None) -> Refusal:
     )
 
 
-def restored_data(run: Run, directory: DirectoryData, restored: Restored) -> Failure | None:
+def verify_restored_data(run: Run, directory: DirectoryData, restored: Restored) -> Failure | None:
     """Returns a failure unless the data directory has the restored cluster's ID, members and revision."""
     ids = sorted(member["id"] for member in directory["stored_members"])
     expected = sorted(member["id"] for member in restored["members"])

@@ -9,7 +9,7 @@ import typing as t
 
 from ...refusals.refusal import INVALID_VARIABLE, Refusal
 from ...rollout.limit import needs_all_hosts
-from ..clients.endpoints import transition
+from ..clients.endpoints import url_transition
 from .pending import has_unfinished_change
 from .state import Run
 
@@ -34,5 +34,5 @@ def check_client_urls(run: Run) -> t.Iterator[Refusal]:
     if not run.excluded or run.operation.selects_members:
         return
     urls_change = any("advertise-client-urls" in host.observed["host"]["changes"] for host in run.everywhere)
-    if urls_change or transition(run).closing:
+    if urls_change or url_transition(run).closing:
         yield needs_all_hosts("the client URLs change, which the clients and the other hosts use")

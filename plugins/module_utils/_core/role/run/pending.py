@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ...records.cluster import PlanData
-from ...state.versions import same_release
+from ...state.versions import is_same_release
 from ...tls.trust import TRUST_MARK
 from ..data.rebuild import rebuilds_foreign
 from ..install.addresses import needs_address
@@ -49,7 +49,7 @@ def changes_version(run: Run) -> bool:
 
 
 def has_target_version(run: Run) -> bool:
-    return same_release(run.observed["version"] or "", run.desired["version"])
+    return is_same_release(run.observed["version"] or "", run.desired["version"])
 
 
 def needs_download(run: Run) -> bool:

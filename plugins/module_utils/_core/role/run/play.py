@@ -14,7 +14,7 @@ from ...options.entry_points import Scope, scope_of
 from ...options.variables import with_prefix
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
-from .reachability import connected
+from .reachability import connected_hosts
 from .state import Run
 
 
@@ -56,7 +56,7 @@ def needs_lockstep(run: Run) -> bool:
 
 def first_host_skipped(run: Run) -> Refusal:
     """Returns the refusal for a condition that every task has inherited, and that is false on the first host."""
-    group = next((host.host_options["group"] for host in connected(run)), "GROUP")
+    group = next((host.host_options["group"] for host in connected_hosts(run)), "GROUP")
     cause = (
         f"the role's condition is false on {run.batch[0]}, the first host of the play, so Ansible skips the tasks that "
         "the role runs once for the whole cluster"
@@ -82,7 +82,7 @@ def check_hosts(run: Run) -> Refusal | None:
 
 def _several_clusters(run: Run) -> Refusal | None:
     """Refuses a play whose hosts belong to different clusters."""
-    members = [host for host in connected(run) if host.host in host.group and host.host in run.batch]
+    members = [host for host in connected_hosts(run) if host.host in host.group and host.host in run.batch]
     other_groups = [host.host_options["group"] for host in members if set(host.group) != set(run.group)]
     if not other_groups:
         return None

@@ -10,7 +10,7 @@ import typing as t
 from ...records.cluster import MemberData
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import Advice, Text, advise, in_order, joined
+from ...refusals.advice import Advice, Text, advise, in_order, join_advice
 from ...refusals.refusal import Refusal
 from ...state.quorum import Quorum
 from .state import Run
@@ -24,19 +24,19 @@ def connection_errors(run: Run) -> dict[str, str]:
     return {host: result["connection_error"] for host, result in results.items() if "connection_error" in result}
 
 
-def connected(run: Run) -> t.Iterator[Run]:
+def connected_hosts(run: Run) -> t.Iterator[Run]:
     """Yields the state of each host in the play that has its options. The task's own host may be unreachable."""
     return (host for host in map(run.of, run.play_hosts) if host.maybe_options)
 
 
 def outside_limit(run: Run) -> list[str]:
     """Returns the group's hosts that --limit excludes, or an empty list if no host of the play is reachable."""
-    return next((host.outside_limit for host in connected(run)), [])
+    return next((host.outside_limit for host in connected_hosts(run)), [])
 
 
 def member_hosts(run: Run) -> list[Run]:
     """Returns the reachable hosts that have a member, and from which the cluster can therefore be queried."""
-    hosts = (*connected(run), *(host for host in map(run.of, run.excluded) if host.maybe_options))
+    hosts = (*connected_hosts(run), *(host for host in map(run.of, run.excluded) if host.maybe_options))
     return [host for host in hosts if host.options["is_deployed"] or host.options["instance"]]
 
 
@@ -57,7 +57,7 @@ def host_unreachable(run: Run, errors: t.Mapping[str, str], members: t.Sequence[
     )
 
 
-def all_unreachable(run: Run, responding: t.Sequence[str]) -> t.Iterator[Refusal]:
+def check_any_reachable(run: Run, responding: t.Sequence[str]) -> t.Iterator[Refusal]:
     """Refuses `recover` if no host has responded to its ping. It can continue with any of them."""
     if not responding:
         hosts = ",".join(run.unreachable or ())
@@ -69,7 +69,7 @@ def all_unreachable(run: Run, responding: t.Sequence[str]) -> t.Iterator[Refusal
 
 def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
     """Returns what the user can do other than wait for the unreachable `hosts`, given the cluster's `members`."""
-    host_run = next(connected(run), None)
+    host_run = next(connected_hosts(run), None)
     leave = f"take {hosts} out of the group"
     if host_run is None:
         unlimited = ", and run without --limit" if run.play.is_limited else ""
@@ -97,7 +97,7 @@ def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
         return advise("To restore quorum meanwhile, {} and start the other members ({}).", leave, terms.START)
     if not dead:
         return f"etcd is still healthy there ({', '.join(map(_name, absent))}), so check Ansible's address and login."
-    removals = joined("; ", (terms.playbook("remove", member=_name(member)) for member in dead))
+    removals = join_advice("; ", (terms.playbook("remove", member=_name(member)) for member in dead))
     remove = advise("If the loss is permanent, run {}, and then {}.", removals, leave)
     if host_run.operation.removes_cluster:
         return remove

@@ -20,7 +20,7 @@ from ...tls.key_types import ECDSA, required_key_type
 from ..clients.clients import certificates_to_issue
 from ..run.state import Run, find_named, unique
 from .host_certificates import key_pair
-from .signing import keeps_trust, lacks_keys
+from .signing import keeps_installed_cas, lacks_keys
 
 CA_BY_KIND = {"server": "ca", "peer": "peer-ca", "client": "ca"}
 _Urls = t.Literal["peer_urls", "client_urls"]
@@ -60,7 +60,7 @@ def planned_certificates(run: Run) -> HostCertificatesData:
 def keys_to_encrypt(run: Run) -> list[str]:
     """Returns the names of the CAs whose unencrypted keys this run encrypts with the CA passphrase."""
     unencrypted = [name for name, protection in run.ca["keys"].items() if protection == "plain"]
-    if unencrypted and run.ca_passphrase and not keeps_trust(run):
+    if unencrypted and run.ca_passphrase and not keeps_installed_cas(run):
         return unencrypted
     return []
 
@@ -260,7 +260,7 @@ def renewal_handshakes(run: Run) -> Data:
     return {moment: {"certificates": checks, **shared} for moment, checks in certificates.items()}
 
 
-def handshakes(run: Run) -> list[Data]:
+def handshake_checks(run: Run) -> list[Data]:
     """Returns the TLS handshakes to try from this host: as a client of its own member, and as a peer of all members."""
     members: t.Sequence[HostData | MemberData] = run.hosts
     if run.operation.compares:

@@ -9,19 +9,19 @@ import typing as t
 
 from ...tls.ca_state import SETTLED, SIGNING, TAKING_OVER, TRUSTED
 from ..clients.clients import client_updates, has_clients, trusts_old_ca, unreachable_clients
-from ..report.changes import applied
+from ..report.changes import applied_changes
 from ..run.state import Run
-from .signing import keyless
+from .signing import keyless_state
 
 
 def _only_clients_remain(run: Run) -> bool:
     """Returns whether an earlier CA rotation was interrupted after the members had finished it, but not the clients."""
     members_are_done = run.ca["stage"] == SETTLED and run.certificate_plan["has_arrived"]
     # The clients also lack a CA that this run has extended.
-    has_changed_trust = any(action == "trust" for action, _name in applied(run))
+    has_changed_trust = any(action == "trust" for action, _name in applied_changes(run))
     if not (run.options["rotate_ca"] and members_are_done and trusts_old_ca(run)):
         return False
-    return not has_changed_trust and not keyless(run)
+    return not has_changed_trust and not keyless_state(run)
 
 
 class Stages(t.NamedTuple):
@@ -38,7 +38,7 @@ def rotation_stages(run: Run) -> Stages:
     """Returns which stages of a certificate or CA rotation this run performs, given how far earlier runs have come."""
     options = run.options
     # A rotation whose keys are lost begins again.
-    stage = SETTLED if keyless(run) else run.ca["stage"]
+    stage = SETTLED if keyless_state(run) else run.ca["stage"]
     if run.check_mode:
         return Stages()
     if not options["rotate_ca"]:
@@ -71,7 +71,7 @@ def rotation_text(run: Run) -> str:
     if _only_clients_remain(run):
         return "The clients would finish an earlier rotation. No new CAs would be created."
     lines = []
-    if keyless(run):
+    if keyless_state(run):
         ca_dir = run.options["ca_dir"]
         lines.append(f"The lost CAs would be read from the hosts, and replaced with new ones in {ca_dir}.")
     lines.append(plan["cut_off"] + plan["text"])

@@ -11,9 +11,9 @@ from ...records.hosts import Observed
 from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import PLAYBOOK, Text, advise, wording
-from ...refusals.refusal import Refusal, from_problems
+from ...refusals.refusal import Refusal, refusals_from_problems
 from ...tls.ca_state import CaState, private_cas
-from ...tls.certificate_plan import ALL, ROTATE_CA, Keyless
+from ...tls.certificate_plan import ALL, ROTATE_CA, KeylessState
 from ...tls.lost_ca import how_to_locate
 from ...tls.trust import TRUST_MARK, bundle_digest
 from ..run.state import Run
@@ -35,14 +35,14 @@ def lacks_keys(run: Run) -> bool:
     return cannot_sign(run)
 
 
-def keeps_trust(run: Run) -> bool:
+def keeps_installed_cas(run: Run) -> bool:
     """Returns whether the hosts keep their installed CA bundles, because the CA directory lacks the keys."""
     if not lacks_keys(run):
         return False
-    return any(any(own_bundles(run.of(host), observed)) for host, observed in run.reachable.items())
+    return any(any(installed_bundles(run.of(host), observed)) for host, observed in run.reachable.items())
 
 
-def own_bundles(run: Run, observed: Observed) -> list[str]:
+def installed_bundles(run: Run, observed: Observed) -> list[str]:
     """Returns the contents of the CA bundles that are installed on a host, with an empty string for a missing file."""
     return [observed["contents"].get(path) or "" for path in run.desired["bundle_files"]]
 
@@ -62,12 +62,12 @@ def with_trust(observed: Observed, bundles: t.Sequence[str]) -> Observed:
     return {**observed, "host": {**host, "outdated": outdated}, "trust": {"bundles": list(bundles), "mark": digest}}
 
 
-def keyless(run: Run) -> Keyless | None:
+def keyless_state(run: Run) -> KeylessState | None:
     """Returns the state of the hosts if they trust CAs whose keys this run lacks, and otherwise None."""
     fields = run.certificate_plan.get("keyless")
     if not fields:
         return None
-    return Keyless(**fields)
+    return KeylessState(**fields)
 
 
 def _missing_key_text(run: Run) -> str:
@@ -79,7 +79,7 @@ def _missing_key_text(run: Run) -> str:
 
 def _missing_key_advice(run: Run) -> Text:
     """Returns advice on how to find the CA keys, and on what to do if they are lost."""
-    state = keyless(run)
+    state = keyless_state(run)
     problems = run.ca["problems"] if run.ca["exists"] else []
     locate = " ".join([*problems, how_to_locate(state.found_in if state else "")])
     if state and state.unsigned and (run.operation.restores or len(state.vacant) == len(run.hosts)):
@@ -116,10 +116,12 @@ def signing_note(run: Run) -> str:
 
 def unusable_ca_dir(problems: t.Sequence[str]) -> list[Refusal]:
     """Returns the refusals for the problems that prevent creating CAs in the CA directory."""
-    return from_problems(codes.PATH_UNUSABLE, problems, "Correct that or etcd_cluster_ca_dir, and run this again.")
+    return refusals_from_problems(
+        codes.PATH_UNUSABLE, problems, "Correct that or etcd_cluster_ca_dir, and run this again."
+    )
 
 
-def check_signing(run: Run, state: Keyless) -> t.Iterator[Refusal]:
+def check_signing(run: Run, state: KeylessState) -> t.Iterator[Refusal]:
     """Refuses a run that must sign certificates without the CA keys, unless it can and may replace the lost CAs."""
     renew = run.desired["renew"]
     accept = run.options["accept"]
@@ -134,7 +136,7 @@ def check_signing(run: Run, state: Keyless) -> t.Iterator[Refusal]:
         yield signing_refusal(run, "certificates for every host")
 
 
-def _outage_refusal(state: Keyless) -> Refusal:
+def _outage_refusal(state: KeylessState) -> Refusal:
     names = ", ".join(state.cut_off)
     return Refusal(
         codes.WOULD_STOP_WRITES,

@@ -98,7 +98,7 @@ def test_a_hash_has_the_revision_of_the_store_unless_it_names_its_own():
     ],
 )
 def test_the_release_of_a_version(text, release):
-    assert responses.release(text) == release
+    assert responses.major_and_minor(text) == release
 
 
 @pytest.mark.parametrize("token", ["a\r\nHost: elsewhere", "中", "\ud800", "\0"])

@@ -96,7 +96,7 @@ def handshakes(monkeypatch):
         return SECURED
 
     monkeypatch.setattr(open_socket, "open_tcp", lambda _host, _port, _deadline: Plain())
-    monkeypatch.setattr(open_socket, "remaining", lambda _deadline: 1.0)
+    monkeypatch.setattr(open_socket, "seconds_until", lambda _deadline: 1.0)
     monkeypatch.setattr(tls, "handshake", shake)
     return seen
 

@@ -14,7 +14,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstra
     restored_cluster,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import read_wal
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.snapshot_file import named, read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.snapshot_file import (
+    parse_snapshot_name,
+    read_snapshot,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_members import members_in_v2
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.write_ahead_log import identity_of
 
@@ -43,7 +46,7 @@ def test_the_log_begins_with_all_members():
 def test_the_snapshot_names_all_members():
     name, content = initial_snapshot(CLUSTER)
     found = read_snapshot(content)
-    assert named(name) == (found.term, found.index) == (1, 3)
+    assert parse_snapshot_name(name) == (found.term, found.index) == (1, 3)
     members = members_in_v2(found.v2_store)
     assert members
     assert {one.peer_urls for one in members.present.values()} == {tuple(urls) for urls in URLS.values()}

@@ -24,7 +24,7 @@ def reader(content: bytes):
 def written(content: bytes, transaction: Transaction) -> dict[str, list[tuple[bytes, bytes]]]:
     """What each bucket holds once all pieces are in the file."""
     file = bytearray(content)
-    for piece in transaction.pieces():
+    for piece in transaction.file_writes():
         file[piece.position : piece.position + len(piece.content)] = piece.content
     database = Database(reader(bytes(file)))
     walk(reader(bytes(file)), {})
@@ -69,7 +69,7 @@ def test_nothing_counts_before_the_last_piece():
     transaction = Transaction(reader(content))
     transaction.replace(b"members", {})
     file = bytearray(content)
-    *pages, meta = transaction.pieces()
+    *pages, meta = transaction.file_writes()
     for piece in pages:
         assert piece.position >= len(content)
         file[piece.position : piece.position + len(piece.content)] = piece.content

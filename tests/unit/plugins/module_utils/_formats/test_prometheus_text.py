@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.prometheus_text import samples
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.prometheus_text import parse_samples
 
 from tests.unit.plugins.cpu_budget import cpu_budget
 
@@ -21,7 +21,7 @@ etcd_server_feature_enabled nothing
 
 
 def test_only_the_metrics_that_are_asked_for_are_read():
-    found = samples(TEXT, ("etcd_server_feature_enabled", "etcd_server_quota_backend_bytes"))
+    found = parse_samples(TEXT, ("etcd_server_feature_enabled", "etcd_server_quota_backend_bytes"))
     assert [(one.label("name"), one.value) for one in found] == [
         ("", 2147483648.0),
         ("LeaseCheckpoint", 0.0),
@@ -32,8 +32,8 @@ def test_only_the_metrics_that_are_asked_for_are_read():
 
 def test_labels_without_an_end_take_no_long_time():
     with cpu_budget(steps=60_000_000):
-        samples(b"a{" + b"x" * 2**20 + b"} 1\n" + (b"a{" + b"x" * 4000 + b"} 1\n") * 256, ("a",))
+        parse_samples(b"a{" + b"x" * 2**20 + b"} 1\n" + (b"a{" + b"x" * 4000 + b"} 1\n") * 256, ("a",))
 
 
 def test_what_is_no_metric_gives_none():
-    assert samples(b"<html>\xff", ("etcd_server_id",)) == []
+    assert parse_samples(b"<html>\xff", ("etcd_server_id",)) == []

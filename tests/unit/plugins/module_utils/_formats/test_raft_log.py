@@ -8,7 +8,7 @@ from __future__ import annotations
 import random
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.crc32c import all_match, crc32c
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.crc32c import all_checksums_match, crc32c
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import (
     Damaged,
     RaftLog,
@@ -74,9 +74,9 @@ def test_long_content_has_the_checksum_of_its_short_pieces(size):
 def test_checksums_are_verified_together():
     valid = [(content, 7, crc32c(content, 7)) for content in (b"", b"a", b"value" * 2000)]
     wrong = (b"b", 7, crc32c(b"a", 7))
-    assert all_match(valid)
-    assert not all_match([*valid, wrong])
-    assert not all_match([wrong, wrong, *valid])
+    assert all_checksums_match(valid)
+    assert not all_checksums_match([*valid, wrong])
+    assert not all_checksums_match([wrong, wrong, *valid])
 
 
 def test_a_request_of_version_2_is_found_and_what_today_writes_is_not(log):

@@ -10,7 +10,11 @@ import contextlib
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.kubernetes_objects import is_terminating
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.key_writes import WriteReader
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.origin import OriginReader, Reached, StoredPut
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.origin import (
+    EntryReached,
+    OriginReader,
+    StoredPut,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import read_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.raft_files import read_span
@@ -83,7 +87,7 @@ def difference(first, count, stored, term=2, restored=False):
             log.snapshot(index, term=1)
     log.state(first + count - 1, term=2)
     reader = OriginReader(first + count - 1, [stored])
-    with contextlib.suppress(Reached):
+    with contextlib.suppress(EntryReached):
         read_wal(named(log.segments), reader)
     return bool(reader.difference(term))
 

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_m
     MemberChange,
     Members,
     StoredMember,
-    applied,
+    apply_member_changes,
     attribute_change,
     configuration_change,
     members_in_v2,
@@ -101,7 +101,7 @@ def test_name_and_client_urls_are_published_in_two_ways():
     ],
 )
 def test_a_change_is_applied(kind, member, expected):
-    after = applied(BEFORE, [MemberChange(5, kind, member)])
+    after = apply_member_changes(BEFORE, [MemberChange(5, kind, member)])
     assert after.present == expected
     assert after.removed == ({9, member.member_id} if kind == REMOVE else {9})
 
@@ -121,19 +121,19 @@ def test_a_change_is_applied(kind, member, expected):
     ],
 )
 def test_a_change_that_etcd_passes_over_is_passed_over(kind, member):
-    assert applied(BEFORE, [MemberChange(5, kind, member)]) == BEFORE
+    assert apply_member_changes(BEFORE, [MemberChange(5, kind, member)]) == BEFORE
 
 
 def test_thousands_of_changes_take_no_long_time():
     changes = [MemberChange(at, ADD, StoredMember(at, "", (f"https://{at}:2380",))) for at in range(10, 10_010)]
     with cpu_budget(steps=60_000_000):
-        assert len(applied(BEFORE, changes).present) == 10_002
+        assert len(apply_member_changes(BEFORE, changes).present) == 10_002
 
 
 def test_a_peer_url_is_free_again_once_nobody_has_it():
     taken = StoredMember(3, "", ("https://b:2380",))
     changes = [MemberChange(5, REMOVE, StoredMember(2)), MemberChange(6, ADD, taken)]
-    assert applied(BEFORE, changes).present == {1: VOTER, 3: taken}
+    assert apply_member_changes(BEFORE, changes).present == {1: VOTER, 3: taken}
 
 
 def node(**children: object) -> dict[str, object]:

@@ -15,9 +15,9 @@ import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls_loading import load_cas
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.pem import PemError
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.tls_files import (
-    contents,
     format_problem,
     normalize,
+    required_blocks,
 )
 
 from tests.support.certificate_forms import HARMFUL_EDITS, HARMLESS_EDITS
@@ -64,7 +64,7 @@ def test_blank_lines_inside_a_block_are_removed():
 
 @pytest.mark.parametrize("disabled", [textwrap.indent(OTHER_CA.decode(), "# ").encode(), b"#" + OTHER_CA])
 def test_commented_out_ca_stays_untrusted(disabled):
-    assert contents(disabled + CA, "bundle") == contents(CA, "bundle")
+    assert required_blocks(disabled + CA, "bundle") == required_blocks(CA, "bundle")
 
 
 @pytest.mark.parametrize("kind", CLEAN)
@@ -80,5 +80,5 @@ def test_loading_without_memory_files_leaves_no_file(monkeypatch, tmp_path):
     monkeypatch.delattr(os, "memfd_create", raising=False)
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    load_cas(context, contents(CA, "bundle"))
+    load_cas(context, required_blocks(CA, "bundle"))
     assert (len(context.get_ca_certs()), list(tmp_path.iterdir())) == (1, [])

@@ -16,7 +16,7 @@ import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._module import client_files
-from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver
+from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver_client_files
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.clients import access, delivery, history
 
 from tests.unit.plugins.module_utils._module.host_tasks import fake_commands, fake_function, run_task
@@ -41,7 +41,7 @@ class Host:
             health_command=["test", "!", "-e", str(self.folder / "sick")],
             wait_timeout=1,
         )
-        return deliver({**params, **options}, lambda _command: (127, "", ""), check_mode)
+        return deliver_client_files({**params, **options}, lambda _command: (127, "", ""), check_mode)
 
     def fails(self, *arguments, **options):
         with pytest.raises(EtcdError) as raised:

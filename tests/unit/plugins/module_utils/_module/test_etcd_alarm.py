@@ -112,7 +112,7 @@ def test_refusal_is_overridden_only_by_its_own_code(code, build, options):
     ],
 )
 def test_different_hashes_keep_the_alarm_and_only_a_majority_decides(monkeypatch, voters, hashes, code):
-    monkeypatch.setattr(consistency, "founders", lambda _cluster_id, member_ids: frozenset(member_ids))
+    monkeypatch.setattr(consistency, "founding_member_ids", lambda _cluster_id, member_ids: frozenset(member_ids))
     cluster = cluster_of(voters, alarms={CORRUPT}, hashes=hashes)
     assert disarm(cluster, accept=["corruption_passed"]).refusal == code
     assert cluster.alarms == {CORRUPT}

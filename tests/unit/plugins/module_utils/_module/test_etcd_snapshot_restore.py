@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_sn
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import append_checksum
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import root_password, writer
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import editing
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import edit_database
 
 from tests.support.trees import locked, read_tree, write_tree
 from tests.unit.plugins.module_utils._module.host_tasks import (
@@ -45,7 +45,7 @@ def protected(tmp_path):
     path = tmp_path / "protected.db"
     path.write_bytes(DATABASE)
     hashed = root_password._bcrypt(SAVED_PASSWORD, root_password._FASTEST_SETTING)
-    with editing(str(path)) as database:
+    with edit_database(str(path)) as database:
         database.replace(b"auth", {b"authEnabled": b"\1"})
         database.replace(b"authUsers", {b"root": encode("User", {"name": b"root", "password": hashed})})
     append_checksum(str(path))
@@ -62,8 +62,8 @@ def data_in(root, wal_dir=""):
 
 
 def has_password(root, password):
-    stored = root_password.stored_hash(str(root / "data/member/snap/db"))
-    return root_password.find_match(stored, password) == "current"
+    stored = root_password.read_root_hash(str(root / "data/member/snap/db"))
+    return root_password.match_root_password(stored, password) == "current"
 
 
 @pytest.mark.option("snapshot", "data_dir", "name", "initial_cluster")
@@ -249,7 +249,7 @@ def test_another_snapshot_makes_another_cluster(tmp_path, protected):
 def test_storage_version_takes_precedence_over_the_cluster_version(tmp_path):
     path = tmp_path / "downgrading.db"
     path.write_bytes(DATABASE)
-    with editing(str(path)) as database:
+    with edit_database(str(path)) as database:
         database.replace(b"meta", {**database.values(b"meta"), b"storageVersion": b"3.6.0"})
     append_checksum(str(path))
     assert restore(tmp_path, snapshot=path, release="3.5.30").refusal == "version_unsupported"
@@ -273,6 +273,6 @@ def test_restore_is_not_finished_with_another_password(tmp_path, protected):
 
 def test_password_is_not_compared_once_the_member_has_applied_an_entry(tmp_path, protected):
     restore(tmp_path, snapshot=protected)
-    with editing(str(tmp_path / "data/member/snap/db")) as database:
+    with edit_database(str(tmp_path / "data/member/snap/db")) as database:
         database.replace(b"meta", {**database.values(b"meta"), b"consistent_index": (1000).to_bytes(8, "big")})
     assert not restore(tmp_path, snapshot=protected, root_password=NEW_PASSWORD, reset_root_password=True).changed

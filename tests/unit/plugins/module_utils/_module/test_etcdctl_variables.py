@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     environment_warnings,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import connection_options
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcdctl_variables import ignored
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcdctl_variables import ignored_variable_warnings
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.endpoint_pool import EndpointPool
 
@@ -97,7 +97,7 @@ def test_a_null_timeout_is_unset():
 )
 def test_ignored_variables_cause_warnings_without_secrets(options_with, variables, given, warned):
     options = options_with(variables, **given)
-    assert list(ignored(os.environ, options)) == [f"ETCDCTL_{name}" for name in warned]
+    assert list(ignored_variable_warnings(os.environ, options)) == [f"ETCDCTL_{name}" for name in warned]
     warnings = environment_warnings(options)
     assert len(warnings) == len(warned)
     assert "secret" not in "".join(warnings)

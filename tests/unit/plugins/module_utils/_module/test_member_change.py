@@ -230,7 +230,7 @@ def test_obsolete_paths_are_deleted_neither_recursively_nor_through_links(tmp_pa
 @pytest.mark.parametrize(("run_id", "code", "live"), [(ME.run_id, None, NEW), ("killed", "lease_lost", OLD)])
 def test_only_the_holder_of_the_lease_changes_files(member, monkeypatch, run_id, code, live):
     monkeypatch.setattr(lease_file, "DIRECTORY", str(member.root / "leases"))
-    lease_file.change(lease_file.DIRECTORY, "kv", lambda found, now: take(found, ME, 60, now))
+    lease_file.update_lease(lease_file.DIRECTORY, "kv", lambda found, now: take(found, ME, 60, now))
     member.stage()
     assert (member.start(run_id=run_id).refusal, member.live) == (code, live)
 

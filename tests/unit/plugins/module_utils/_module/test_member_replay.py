@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.action.member_replay import ActionModule
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.point_in_time import Backup, choose
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.point_in_time import Backup, choose_replay
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.key_writes import LoggedWrite, WriteReader
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import (
@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.diges
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys import search as key_search
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.outline import outline_of, save_outline
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import compaction, point_in_time
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import editing
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import edit_database
 
 from tests.support.kubernetes_objects import LEASE, lease
 from tests.support.trees import read_tree
@@ -61,7 +61,7 @@ def programs(monkeypatch):
     def apply_log(program, _directory, data_dir, last_index, _seconds):
         started.append(program)
         for index in range(3, last_index + 1):
-            with editing(database_path(data_dir)) as transaction:
+            with edit_database(database_path(data_dir)) as transaction:
                 transaction.append(b"key", *put_record(index + 1, value=b"abcd"[index - 1 : index]))
 
     monkeypatch.setattr(point_in_time, "apply_log", apply_log)
@@ -123,7 +123,7 @@ def test_log_of_one_of_two_voters_is_replayed_only_to_its_commit_index(tmp_path)
     disk.log.state(6)
     disk.read()
     (log,) = run(tmp_path / "other")["logs"]
-    choice = choose(Backup(3, log["cluster_id"], frozenset()), [("h1", log)], "end", again=False)
+    choice = choose_replay(Backup(3, log["cluster_id"], frozenset()), [("h1", log)], "end", again=False)
     assert (len(log["voters"]), choice.last_index) == (2, 6)
 
 

@@ -42,7 +42,7 @@ def back_up(tmp_path, monkeypatch):
         command = ["cp", "-R", source, str(tmp_path / "remote")]
         defaults = {"directory": str(tmp_path / "local"), "keep": 1, "keep_days": 0, "offsite_command": command}
         job = scheduled_backup.Backup({**defaults, **settings})
-        monkeypatch.setattr(job, "_take", lambda: store(tmp_path / "local", age_in_days))
+        monkeypatch.setattr(job, "_take_snapshot", lambda: store(tmp_path / "local", age_in_days))
         job.work()
         return job.result
 

@@ -15,7 +15,7 @@ def serving(file=SNAPSHOT):
 
     def answer(call):
         if call.args["state"] == "described":
-            return member_backups._run({"state": "described", "path": str(file)}, check_mode=True)
+            return member_backups._run_operation({"state": "described", "path": str(file)}, check_mode=True)
         if call.args["state"] == "fetched":
             shutil.copyfile(file, call.args["dest"])
         return {}

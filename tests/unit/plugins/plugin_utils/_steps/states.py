@@ -9,7 +9,7 @@ from pathlib import Path
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
 
-from tests.support.module_results import default
+from tests.support.module_results import default_result
 from tests.unit.plugins.module_utils._core.backup.test_point_in_time import log
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move
@@ -58,7 +58,7 @@ def renewing(run, **plan):
 
 def stored(**fields):
     """What member_data reads from a member's directory."""
-    return {**default("member_data", {})["data"], **fields}
+    return {**default_result("member_data", {})["data"], **fields}
 
 
 def planned_disposal(fate, **fields):
@@ -68,7 +68,7 @@ def planned_disposal(fate, **fields):
 
 def restoring(entry_point="restore", root_login="current", **options):
     run = Run(entry_point, **options)
-    snapshot = {**default("etcd_backup", {})["snapshot"], "path": "/backups/monday.db", "size": 1000}
+    snapshot = {**default_result("etcd_backup", {})["snapshot"], "path": "/backups/monday.db", "size": 1000}
     run.shared["snapshot"] = {"snapshot": snapshot, "time": "Monday", "key_count": 7, "root_login": root_login}
     run.shared["snapshot"].update(
         file=snapshot["path"], raft_index=8, database_size=968, notes="", host="", is_encrypted=False, replay=None

@@ -94,7 +94,7 @@ def test_a_rotation_begins_without_the_cas_of_an_abandoned_one():
 
 def test_lost_cas_are_saved_from_the_hosts_before_anything_is_deleted():
     run = with_ca()
-    run.certificates["keyless"] = {**dict.fromkeys(ca.signing.Keyless._fields), "common_cas": {"ca": "OLD"}}
+    run.certificates["keyless"] = {**dict.fromkeys(ca.signing.KeylessState._fields), "common_cas": {"ca": "OLD"}}
     step = play("ca.prepare_new", run.context())
     assert (step.labels[:2], step.calls[0].args["certificates"]) == (
         ["ca_files", "host_cleanup"],

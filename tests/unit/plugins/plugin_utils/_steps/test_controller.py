@@ -4,7 +4,7 @@
 """The plays in which the role runs, and those that it refuses before it inspects a host."""
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import observation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import build_observation
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.play import check_keywords, task_skipped
 
 from tests.support.recorder import Recorder
@@ -52,7 +52,7 @@ def test_a_host_that_skips_the_role_prevents_a_plan(left, entry_point, outcome):
 @pytest.mark.parametrize("left", ["nothing", "skipped tasks", "earlier results"])
 def test_a_host_that_skips_the_role_is_neither_inspected_nor_unreachable(left):
     state = without_h3("status", left)
-    seen = observation(state, {}, state.reachable)
+    seen = build_observation(state, {}, state.reachable)
     assert (list(state.reachable), seen.skipped, seen.unreachable) == (["h1", "h2"], ["h3"], {})
 
 

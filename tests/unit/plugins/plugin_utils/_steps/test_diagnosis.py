@@ -7,7 +7,7 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 
-from tests.support.module_results import default, error, refused
+from tests.support.module_results import default_result, error, refused
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, Incident
 from tests.unit.plugins.module_utils._core.diagnosis.test_copies import HELD
 from tests.unit.plugins.module_utils._core.diagnosis.test_diagnose import playbooks
@@ -20,7 +20,7 @@ LOST = error("server_error")
 
 def status_of(incident):
     """The recorded result, with the members and concerns of the incident."""
-    found, recorded = incident.cluster(), default("etcd_cluster_info", {})
+    found, recorded = incident.cluster(), default_result("etcd_cluster_info", {})
     details = {one["name"]: one for one in recorded["members"]}
     members = [{**details[one["name"]], **one} for one in found["members"]]
     concerns = [{"code": one["code"], "message": one["message"]} for one in found["concerns"]]

@@ -11,7 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.protection.
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.drift_findings import drift_findings
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import protections
 
-from tests.support.module_results import default, error
+from tests.support.module_results import default_result, error
 from tests.unit.plugins.module_utils._core.role.data.test_uninstall import stopped
 from tests.unit.plugins.module_utils._core.role.install.test_jobs import FILES, RUNNING, installed
 from tests.unit.plugins.module_utils._core.role.instances import instance
@@ -39,7 +39,7 @@ RESTART = planning(move("restart", 1), restart=["n1"])
 def listing(monkeypatch):
     """The backups on the controller."""
     found = {"backups": [], "file": None, "problem": ""}
-    monkeypatch.setattr(protections.catalog, "listing", lambda _directory: found)
+    monkeypatch.setattr(protections.catalog, "build_listing", lambda _directory: found)
     return found
 
 
@@ -77,7 +77,7 @@ def identified(run):
 
 
 def due(run):
-    return protections.due_state(run.context())
+    return protections.due_marker_state(run.context())
 
 
 def removed(step):
@@ -206,7 +206,7 @@ def test_a_backup_before_a_change_is_refused_with_the_plan(backs_up, outcome):
     for run, plan in plans:
         step = play("plan.cluster", marked(run).context(), etcd_cluster_plan=plan)
         assert (step.outcome, step.result["changed"]) == (outcome, not backs_up)
-    state = marked(stopped(backup_before_change=backs_up)).context(status=default("etcd_cluster_info", {}))
+    state = marked(stopped(backup_before_change=backs_up)).context(status=default_result("etcd_cluster_info", {}))
     assert play("uninstall.check", state).outcome == outcome
 
 
@@ -311,13 +311,13 @@ def test_playbooks_without_moves_show_their_removals():
     assert removed(identified(with_timers(Run("backup", requests_plaintext=True)))) == [("encryption", [])]
     remove = with_timers(Run("remove", True, member="n3", **PROTECTED))
     assert ("backup", ["h3"]) in removed(play("removal.check", remove.context(status=remove.plan)))
-    state = with_timers(stopped(**PROTECTED)).context(status=default("etcd_cluster_info", {}))
+    state = with_timers(stopped(**PROTECTED)).context(status=default_result("etcd_cluster_info", {}))
     assert ("backup", list(HOSTS)) in removed(play("uninstall.check", state))
 
 
 def test_a_request_within_a_limit_shows_only_the_hosts_that_it_changes():
     run = with_timers(Run(**{**PROTECTED, "backup_recipients": []}, requests_plaintext=True)).limit("h1")
-    found = removals.removed_protections(run.context(), protections.catalog.listing, False, ())
+    found = removals.removed_protections(run.context(), protections.catalog.build_listing, False, ())
     assert [(protection.name, hosts) for protection, hosts in found.items()] == [("encryption", ["h1"])]
 
 

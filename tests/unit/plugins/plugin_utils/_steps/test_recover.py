@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.files import recovery_marker
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import recover
 
-from tests.support.module_results import default, error
+from tests.support.module_results import default_result, error
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import DATA, SNAPSHOT, restoring
@@ -25,7 +25,7 @@ def recovering(**options):
     run = restoring("recover", recover_from="n2", **options)
     run.shared["recovery"] = {"action": "recover", "survivor": "n2", "database_only": False}
     for host in HOSTS:
-        run.of[host]["data_dir"] = default("etcd_data_dir_info", {})
+        run.of[host]["data_dir"] = default_result("etcd_data_dir_info", {})
     return run
 
 

@@ -10,7 +10,7 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_id
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_cluster_id
 
 from tests.support.accepted_codes import all_codes_but
 from tests.support.module_results import REPLAYED, merged, refused
@@ -31,7 +31,7 @@ def restored(evidence="records", origin=ORIGIN, unfinished=False, **options):
     """Returns a run whose hosts were restored from RESULT. Only h2 has `evidence` of that."""
     run = replaying(options={"restore_again": "label", **options}, holder="h1", suffix="-before-restore-1")
     run.shared["snapshot"]["snapshot"]["sha256"] = ORIGIN["sha256"]
-    cluster_id = restored_id(run.context(snapshot={"snapshot": {"sha256": RESULT}}))
+    cluster_id = restored_cluster_id(run.context(snapshot={"snapshot": {"sha256": RESULT}}))
     for host in HOSTS:
         run.host(host)["data_dir"]["cluster_id"] = cluster_id
         run.host(host).update(running=not unfinished, past={"unfinished": unfinished})

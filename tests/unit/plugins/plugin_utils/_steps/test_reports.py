@@ -8,12 +8,12 @@ import os
 
 import pytest
 
-from tests.support.module_results import default, error
+from tests.support.module_results import default_result, error
 from tests.support.recorder import SUMMARY
 from tests.unit.plugins.module_utils._core.role.runs import Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
 
-STATUS = default("etcd_cluster_info", {})
+STATUS = default_result("etcd_cluster_info", {})
 LARGE = {"members": [{**one, "db_size_in_use": 2**30} for one in STATUS["members"]]}
 
 

@@ -6,13 +6,13 @@
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients.clients import client_targets
 
-from tests.support.module_results import default, output
+from tests.support.module_results import default_result, output
 from tests.unit.plugins.module_utils._core.role.clients.test_clients import CURRENT, with_clients
 from tests.unit.plugins.module_utils._core.role.instances import POD
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import DATA, foreign, restoring, with_password
 
-STAGED = {**default("etcd_snapshot_restore", {"state": "staged"}), "was_in_place": False}
+STAGED = {**default_result("etcd_snapshot_restore", {"state": "staged"}), "was_in_place": False}
 COPY = f"{DATA}/restore.snapshot"
 ROOM, NO_ROOM = output("Avail\n999999999"), output("Avail\n0")
 STOP, ACTIVATE = "member_service stopped", "member_service restored"

@@ -81,7 +81,7 @@ def test_only_writes_are_a_change_and_only_overwrites_need_a_backup(outcome, bac
 @pytest.mark.parametrize(("outcome", "code"), [("create", "ok"), ("overwrite", "recipients_missing")])
 def test_the_backup_of_an_encrypting_cluster_needs_its_recipients(outcome, code, monkeypatch):
     listing = {"backups": [backup()], "file": None, "problem": ""}
-    monkeypatch.setattr(protections.catalog, "listing", lambda _directory: listing)
+    monkeypatch.setattr(protections.catalog, "build_listing", lambda _directory: listing)
     assert plan(selecting(backup_dir="/b"), outcomes(**{outcome: 1})).outcome == code
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.quota import quota_of
-from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_id
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_cluster_id
 
 from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._core.role.runs import Run
@@ -59,7 +59,7 @@ def test_the_smallest_quota_counts(entry_point):
 def test_an_accepted_or_interrupted_restore_continues_with_a_warning():
     accepted = with_snapshot(4096 * MIB, accept=["quota_exceeded"])
     interrupted = with_snapshot(4096 * MIB)
-    interrupted.host("h2")["data_dir"]["cluster_id"] = restored_id(interrupted.context())
+    interrupted.host("h2")["data_dir"]["cluster_id"] = restored_cluster_id(interrupted.context())
     usual = len(plan(with_snapshot(MIB)).warnings)
     for step in (plan(accepted), plan(interrupted)):
         assert (step.outcome, len(step.warnings)) == ("ok", usual + 1)

@@ -6,13 +6,13 @@
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
 
-from tests.support.module_results import default, output
+from tests.support.module_results import default_result, output
 from tests.unit.plugins.module_utils._core.role.data.test_uninstall import stopped
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import DATA, planned_disposal
 
-STATUS = default("etcd_cluster_info", {})
+STATUS = default_result("etcd_cluster_info", {})
 NOT_PACKAGED = {"dpkg --search": output(rc=1)}
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.access.permissions import (
     InvalidPermission,
-    merged,
+    merge_permissions,
     parse_permission,
     permission_data,
 )
@@ -67,4 +67,4 @@ def test_a_prefix_covers_exactly_the_keys_that_start_with_it(prefix, key):
 
 def test_access_to_the_same_range_adds_up():
     read, write, other = Permission(b"b", b"", "read"), Permission(b"b", b"", "write"), Permission(b"a", b"", "read")
-    assert merged([read, other, write, other, read]) == (other, Permission(b"b", b"", "readwrite"))
+    assert merge_permissions([read, other, write, other, read]) == (other, Permission(b"b", b"", "readwrite"))

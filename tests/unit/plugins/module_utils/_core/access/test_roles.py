@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.access.permissions import merged
+from ansible_collections.quorum.etcd.plugins.module_utils._core.access.permissions import merge_permissions
 from ansible_collections.quorum.etcd.plugins.module_utils._core.access.roles import (
     Role,
     RoleGoal,
@@ -69,5 +69,5 @@ def test_one_plan_reaches_the_goal_in_any_stored_order(stored, wanted, append, r
             entries[entries.index(first)] = step.permission
         else:
             entries.append(step.permission)
-    assert merged(entries) == expected_role(state, goal).permissions
+    assert merge_permissions(entries) == expected_role(state, goal).permissions
     assert plan_role(Role(True, tuple(entries)), goal).steps == ()

@@ -11,9 +11,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups i
     backup_findings,
     backup_seconds,
     backup_summary,
+    backups_from_status,
     backups_on,
-    from_status,
-    newest_backup,
+    describe_newest_backup,
     offsite_seconds,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
@@ -50,8 +50,8 @@ def test_missing_backup_is_reported(found, said):
 def test_the_newest_backup_of_all_hosts_is_named():
     found = [HostBackups("n1", taken_at="2026-12-18T03:02:11Z", size=10), HostBackups("n2")]
     newer = HostBackups("n3", error="No room.", taken_at="2026-12-18T03:07:00Z", size=20_480_032)
-    assert newest_backup([*found, newer]) == "The newest backup is from 2026-12-18 03:07 UTC on n3, 20.5 MB."
-    assert newest_backup(found[1:]) == ""
+    assert describe_newest_backup([*found, newer]) == "The newest backup is from 2026-12-18 03:07 UTC on n3, 20.5 MB."
+    assert describe_newest_backup(found[1:]) == ""
 
 
 def told_by_host(active=False, late=False, error=None, newest=None):
@@ -86,7 +86,7 @@ def test_sizes_have_four_characters_and_a_unit(number, text):
 
 def test_each_failed_step_is_reported():
     status = {"rehearsal_error": "panic", "offsite_error": "denied", "damaged_members": ["n3"]}
-    problems = backup_problems([from_status("n1", {**told_by_host(), **status})])
+    problems = backup_problems([backups_from_status("n1", {**told_by_host(), **status})])
     assert all(word in text for word, text in zip(("panic", "denied", "n3"), problems, strict=True))
 
 

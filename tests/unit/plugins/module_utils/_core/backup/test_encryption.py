@@ -46,7 +46,7 @@ def test_an_offsite_command_must_refer_to_the_encrypted_copy(source, count):
     ("refusal", "code"),
     [
         (encryption.age_missing("n1", "absent"), "binary_unavailable"),
-        (encryption.not_encrypted("n1", "bad"), "encryption_failed"),
+        (encryption.encryption_failed("n1", "bad"), "encryption_failed"),
         (encryption.rejected_recipient("n1", 2, "bad"), "encryption_failed"),
         (encryption.mixed_recipients(), "encryption_failed"),
         (encryption.too_old_to_encrypt("n1", "1.1.1"), "encryption_failed"),

@@ -11,7 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups i
     HostBackups,
     WalSpan,
     backup_summary,
-    continuing,
+    members_with_wal_since,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 
@@ -25,7 +25,9 @@ def log(number, last_index, commit=0, **fields):
 
 
 def choose(*logs, until="end", again=False, backup=BACKUP):
-    found = point_in_time.choose(backup, [(f"h{number}", one) for number, one in enumerate(logs, 1)], until, again)
+    found = point_in_time.choose_replay(
+        backup, [(f"h{number}", one) for number, one in enumerate(logs, 1)], until, again
+    )
     return found.code if isinstance(found, Refusal) else (found.last_index, [one.host for one in found.candidates])
 
 
@@ -82,14 +84,14 @@ def test_only_the_wal_of_the_backups_cluster_is_used():
 
 
 def test_the_refusals_of_a_replay_have_their_codes():
-    refusals = point_in_time.incomplete(8, 20, "a gap"), point_in_time.other_history("/wal", "other writes")
+    refusals = point_in_time.wal_incomplete(8, 20, "a gap"), point_in_time.other_history("/wal", "other writes")
     assert [one.code for one in refusals] == ["wal_incomplete", "wal_mismatch"]
 
 
 def test_status_says_whether_a_wal_reaches_back_to_the_newest_backup():
     backup = HostBackups("n1", taken_at="2026-12-18T03:02:11Z", path="/b.db", cluster_id="c1", raft_index=8)
     wals = [WalSpan("purged", "c1", 9, 20), WalSpan("restored", "c2", 0, 20), WalSpan("rebuilt", "c1", 0, 7)]
-    assert continuing(backup, [*wals, WalSpan("whole", "c1", 8, 20)]) == ["whole"]
+    assert members_with_wal_since(backup, [*wals, WalSpan("whole", "c1", 8, 20)]) == ["whole"]
     verdicts = (backup_summary([backup], some)[1:] for some in ([], wals, [WalSpan("whole", "c1", 0, 8)]))
     assert [[line.split()[0] for line in lines][:2] for lines in verdicts] == [
         ["/b.db"],

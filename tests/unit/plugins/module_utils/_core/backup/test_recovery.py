@@ -281,13 +281,13 @@ def test_unstarted_restored_member_is_behind_started_ones():
     ],
 )
 def test_writes_can_be_lost_only_if_the_lost_members_were_a_quorum(members, read, is_possible):
-    found = recovery.assess([left(f"m{number}", members=members) for number in range(1, read + 1)])
+    found = recovery.assess_survivors([left(f"m{number}", members=members) for number in range(1, read + 1)])
     assert found.loss.is_possible == is_possible
 
 
 def test_uncommitted_membership_change_assumes_the_worse_case():
     host = left("m1", members=THREE, members_at_last_index=THREE[:2])
-    assert recovery.assess([host]).loss.is_possible
+    assert recovery.assess_survivors([host]).loss.is_possible
 
 
 def test_text_shows_host_data_and_possible_loss():

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.client_config import ClientConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.client_processes import (
-    Delivered,
+    DeliveredConfig,
     Process,
     client_processes,
     endpoints_file,
@@ -22,7 +22,7 @@ PATRONI = ["/usr/bin/python3", "-u", "/usr/bin/patroni"]
 
 def found(*processes, kind="generic"):
     versions = [(10, OLD), (20, NEW)]
-    client = Delivered(kind, "/etc/app", ["sh", "-c", "systemctl reload app"], {"a:1"}, versions, [(20, "ca")])
+    client = DeliveredConfig(kind, "/etc/app", ["sh", "-c", "systemctl reload app"], {"a:1"}, versions, [(20, "ca")])
     return client_processes(processes, client)
 
 

@@ -11,12 +11,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags imp
     CHANGED_DEFAULTS,
     FLAGS,
     flag_name,
-    known_to,
     name_for,
+    names_known_to,
     naming_version,
     supported_version,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.config.spelling import nearest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.spelling import closest_match
 
 
 @pytest.mark.parametrize(
@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.spelling 
 )
 def test_flag_support_by_version(name, releases, others):
     assert [
-        text for text in (releases + " " + others).split() if name in known_to(supported_version(text))
+        text for text in (releases + " " + others).split() if name in names_known_to(supported_version(text))
     ] == releases.split()
 
 
@@ -50,7 +50,7 @@ def test_newer_version_uses_the_latest_known_names(release, version):
 @pytest.mark.parametrize("release", ["", "three", "3.3.25", "3.8.0", "4.0.0"])
 def test_version_outside_the_table_allows_all_flags(release):
     assert supported_version(release) is None
-    assert set(known_to(supported_version(release))) == set(FLAGS)
+    assert set(names_known_to(supported_version(release))) == set(FLAGS)
 
 
 def test_types_and_features_refer_to_known_flags():
@@ -97,5 +97,5 @@ def test_a_changed_default_belongs_to_a_flag():
 
 
 def test_spelling_suggestion_ignores_case():
-    assert nearest("compacthashcheck", flags.FEATURES) == "CompactHashCheck"
-    assert nearest("xyz", flags.FEATURES) == ""
+    assert closest_match("compacthashcheck", flags.FEATURES) == "CompactHashCheck"
+    assert closest_match("xyz", flags.FEATURES) == ""

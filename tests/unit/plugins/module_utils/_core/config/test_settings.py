@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config import flags
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.environment import environment_of, settings_for
-from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags import FLAGS, known_to
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags import FLAGS, names_known_to
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings import (
     RESERVED_FLAGS,
     compaction_problem,
@@ -150,7 +150,7 @@ def test_every_preset_is_valid_for_every_version(preset, release):
     """Presets are translated first, which drops unsupported flags."""
     settings = settings_for(PRESETS[preset], release)
     assert problems(settings, release) == ()
-    assert set(settings) <= set(known_to(flags.supported_version(release)))
+    assert set(settings) <= set(names_known_to(flags.supported_version(release)))
     assert deprecations(settings, release) == ()
 
 
@@ -207,7 +207,7 @@ def test_setting_is_translated_for_the_version(settings, release, read):
 @pytest.mark.parametrize("name", sorted(set(FLAGS) - set(RESERVED_FLAGS) - {"feature-gates"}))
 def test_no_setting_is_silently_ignored(name, release):
     """Each setting is either rejected or translated to a supported variable."""
-    variables = {"ETCD_" + flag.upper().replace("-", "_") for flag in known_to(flags.supported_version(release))}
+    variables = {"ETCD_" + flag.upper().replace("-", "_") for flag in names_known_to(flags.supported_version(release))}
     for value in ("true", 1, "1h"):
         read = environment_of({name: value}, release)
         assert problems({name: value}, release) or (len(read) == 1 and set(read) <= variables)

@@ -17,9 +17,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.authentic
     Authentication,
     AuthenticationPlan,
     diff_text,
-    enabled,
     plan_authentication,
-    plan_reset,
+    plan_password_reset,
+    state_after_enabling,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 
@@ -88,14 +88,18 @@ def test_lockout_refusal_lists_existing_users(users, words):
 def test_diff():
     before = Authentication(False, ("zoe",))
     assert diff_text(before) == "authentication: disabled\nusers: zoe\n"
-    assert diff_text(enabled(before)) == "authentication: enabled\nusers: root, zoe\n"
-    assert enabled(enabled(before)) == enabled(before)
+    assert diff_text(state_after_enabling(before)) == "authentication: enabled\nusers: root, zoe\n"
+    assert state_after_enabling(state_after_enabling(before)) == state_after_enabling(before)
     assert diff_text(Authentication(False)) == "authentication: disabled\nusers: none\n"
 
 
 def test_another_password_is_replaced_only_in_the_expected_cluster():
     state = Authentication(True, ("root",), has_other_password=True)
-    assert plan_authentication(state, ()) == plan_reset(state, "c1", "c1") == AuthenticationPlan((SET_ROOT_PASSWORD,))
-    assert plan_reset(state, "c2", "c1").code == "cluster_id_mismatch"
-    assert plan_reset(enabled(state), "c1", "c1").steps == ()
-    assert diff_text(state) != diff_text(enabled(state))
+    assert (
+        plan_authentication(state, ())
+        == plan_password_reset(state, "c1", "c1")
+        == AuthenticationPlan((SET_ROOT_PASSWORD,))
+    )
+    assert plan_password_reset(state, "c2", "c1").code == "cluster_id_mismatch"
+    assert plan_password_reset(state_after_enabling(state), "c1", "c1").steps == ()
+    assert diff_text(state) != diff_text(state_after_enabling(state))

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, plan_moves
 
 from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
@@ -35,7 +35,7 @@ def want(*names, has_data=None):
 
 def planned_moves(observed, desired, remove_unlisted=True):
     """The moves as text. A blocked plan ends with `action member: code`."""
-    found = moves(observed, desired, remove_unlisted)
+    found = plan_moves(observed, desired, remove_unlisted)
     assert all(move.refusal is None for move in found[:-1])
     return [
         f"{move.action} {move.name or move.peer_urls[0]}" + (f": {move.refusal.code}" if move.refusal else "")
@@ -45,7 +45,7 @@ def planned_moves(observed, desired, remove_unlisted=True):
 
 def blocked(observed, desired, remove_unlisted=True):
     """The last move and its refusal."""
-    last = moves(observed, desired, remove_unlisted)[-1]
+    last = plan_moves(observed, desired, remove_unlisted)[-1]
     assert last.refusal is not None
     return f"{last.action} {last.name}".strip(), last.refusal
 
@@ -395,7 +395,7 @@ def test_conflicting_desired_members_are_refused(desired):
 
 
 def test_new_member_has_no_id():
-    found = moves(cluster(*voters(1)), want("m1", "m2"))
+    found = plan_moves(cluster(*voters(1)), want("m1", "m2"))
     assert [(move.action, move.member_id, move.name, move.peer_urls) for move in found] == [
         ("add_learner", 0, "m2", (url(2),)),
         ("start", 0, "m2", (url(2),)),
@@ -404,7 +404,7 @@ def test_new_member_has_no_id():
 
 
 def test_update_has_the_member_id_and_the_new_address():
-    found = moves(cluster(*voters(3)), want("m1", "m2", "m3@9"))
+    found = plan_moves(cluster(*voters(3)), want("m1", "m2", "m3@9"))
     assert [(move.action, move.member_id, move.peer_urls) for move in found] == [
         ("update_peer_urls", id_of("m3"), (url(9),))
     ]

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, plan_moves
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.move import START, Move
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster, Member
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import NOT_FOLLOWING, diagnosis
@@ -151,19 +151,19 @@ def replayed(cluster: Cluster, way: tuple[Move, ...]) -> Replay:
 
 @given(healthy_clusters(), clean_desired_sets())
 def test_any_healthy_cluster_converges(cluster, desired):
-    way = moves(cluster, desired)
+    way = plan_moves(cluster, desired)
     event(f"{len(way) // 5 * 5} moves or more")
     assert [move.refusal for move in way if move.refusal] == []
     replay = replayed(cluster, way)
     assert has_converged(replay, desired)
-    assert moves(as_observed(replay, cluster), desired) == ()
+    assert plan_moves(as_observed(replay, cluster), desired) == ()
 
 
 @given(healthy_clusters(), clean_desired_sets())
 def test_voter_count_stays_within_bounds(cluster, desired):
     """At most one above the larger, for an addition before a removal; never below the smaller."""
     replay, sizes = Replay(cluster), [len(cluster.voters)]
-    for move in moves(cluster, desired):
+    for move in plan_moves(cluster, desired):
         replay.make(move)
         sizes.append(len(replay.voters))
     assert min(sizes) >= min(len(desired), len(cluster.voters))
@@ -173,14 +173,14 @@ def test_voter_count_stays_within_bounds(cluster, desired):
 @given(healthy_clusters())
 def test_converged_cluster_needs_no_moves(cluster):
     desired = tuple(DesiredMember(one.name, one.peer_urls) for one in cluster.voters)
-    assert [move for move in moves(cluster, desired) if move.action != REMOVE] == []
-    assert moves(cluster, desired, remove_unlisted=False) == ()
+    assert [move for move in plan_moves(cluster, desired) if move.action != REMOVE] == []
+    assert plan_moves(cluster, desired, remove_unlisted=False) == ()
 
 
 @given(clusters(), any_desired_sets(), st.booleans())
 def test_any_cluster_converges_or_is_refused(cluster, desired, remove_unlisted):
     """Planning terminates and preserves quorum, despite failures and duplicate names or addresses."""
-    way = moves(cluster, desired, remove_unlisted)
+    way = plan_moves(cluster, desired, remove_unlisted)
     replay = replayed(cluster, way)
     blocked = way[-1].refusal if way else None
     event(blocked.code if blocked else "arrived")

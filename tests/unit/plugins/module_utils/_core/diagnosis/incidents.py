@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import observation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import build_observation
 
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
@@ -105,7 +105,7 @@ class Incident(Run):
 
     def seen(self, **fields):
         context = self.context(self.variables["ansible_play_hosts_all"][0])
-        return replace(observation(context, self.response or self.cluster(), context.reachable), **fields)
+        return replace(build_observation(context, self.response or self.cluster(), context.reachable), **fields)
 
     def findings(self, **fields):
         seen = self.seen(**fields)

@@ -4,7 +4,7 @@
 """A binary that cannot be executed is a cause of its own, and `deploy` is its repair only where it installs again."""
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.exits import exit_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.exits import classify_exit
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import Objection, Offer
 
 from tests.support.findings import follow
@@ -80,4 +80,4 @@ def test_binary_is_repaired_by_hand_if_deploy_would_refuse():
     ],
 )
 def test_log_alone_does_not_blame_a_setting_or_the_data(line, code):
-    assert exit_of(line).code == code
+    assert classify_exit(line).code == code

@@ -10,7 +10,7 @@ import re
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.copies import hosts_to_compare
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Copy
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.sides import founders
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.sides import founding_member_ids
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import new_cluster
 
 from tests.support.next_steps import discards
@@ -93,7 +93,7 @@ def test_founders_are_witnesses_after_their_wal_is_purged():
         )
     purged = copies(*(one._replace(was_copied=None) for one in (RIGHT, RIGHT, WRONG)))
     assert incident.findings(copies=purged)[0]["member"] == "n3"
-    assert founders(BOOTSTRAPPED.cluster_id, BOOTSTRAPPED.voters[1:]) == set()
+    assert founding_member_ids(BOOTSTRAPPED.cluster_id, BOOTSTRAPPED.voters[1:]) == set()
 
 
 def test_an_alarm_is_disarmed_between_the_removal_and_the_join():

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.crashes import crashes_in, with_oom_kills
-from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.exits import exit_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.exits import classify_exit
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log import exit_reason
 
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import KILLED
@@ -42,7 +42,7 @@ def test_crashes_count_until_a_deliberate_stop(log, count):
 def test_oom_kill_is_known_from_systemd_or_the_kernel():
     found = crashes_in(journal(KILLED, KILLED, KILLED, "etcd.service: Failed with result 'oom-kill'."))
     kernel = journal(*(f"Out of memory: Killed process 7 ({name}) total-vm:1kB" for name in ("etcd", "java")))
-    codes = [exit_of(reason).code for _time, reason in with_oom_kills(found, kernel)]
+    codes = [classify_exit(reason).code for _time, reason in with_oom_kills(found, kernel)]
     assert codes == ["out_of_memory", "cause_unknown", "out_of_memory"]
 
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failures import (
-    after_rollback,
-    explained,
     needs_diagnosis,
+    with_diagnosis,
+    with_rollback_finding,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import failure_text
 
@@ -33,19 +33,19 @@ def test_only_symptoms_are_diagnosed(result, expected):
 
 @pytest.mark.parametrize("failed", [NO_RESPONSE, {"msg": "Timeout."}])
 def test_known_cause_replaces_the_next_step(failed):
-    result = explained(failed, diagnose(Incident().down("h3", CRC).seen()), "playbook")
+    result = with_diagnosis(failed, diagnose(Incident().down("h3", CRC).seen()), "playbook")
     assert result.get("error", {}).get("code") == failed.get("error", {}).get("code")
     assert (CRC in result["msg"], "Start it" in result["msg"]) == (True, False)
     assert arguments_in(failure_text(result), "replace") == ["-e", "etcd_cluster_member=n3"]
 
 
 def test_stopped_member_leaves_the_failure_as_it_is():
-    result = dict(explained(NO_RESPONSE, diagnose(Incident().down("h3").seen()), "playbook"))
+    result = dict(with_diagnosis(NO_RESPONSE, diagnose(Incident().down("h3").seen()), "playbook"))
     assert (result.pop("findings")[0]["code"], result) == ("member_stopped", NO_RESPONSE)
 
 
 def test_cause_of_a_rollback_is_in_its_error():
     failed = {"error": {"code": "rolled_back", "message": f"restart etcd: {IN_USE}", "next_step": "Again."}}
-    (found,) = after_rollback(failed, "n3", "playbook")["findings"]
+    (found,) = with_rollback_finding(failed, "n3", "playbook")["findings"]
     assert (found["code"], found["member"]) == ("port_in_use", "n3")
-    assert after_rollback(NO_RESPONSE, "n3", "playbook") == NO_RESPONSE
+    assert with_rollback_finding(NO_RESPONSE, "n3", "playbook") == NO_RESPONSE

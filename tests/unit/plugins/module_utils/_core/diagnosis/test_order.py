@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
-from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failures import explained
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failures import with_diagnosis
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, commands_of
 
 from tests.small_scope.advice.judge import diagnoses
@@ -75,5 +75,5 @@ def test_a_lost_vote_is_not_rebuilt_without_all_hosts():
 def test_a_failed_task_prints_the_step_for_which_its_causes_wait():
     incident = Incident().down("h3", CRC)
     incident.members.update(h4=member(4, reachable=True), h5=member(5, healthy=False))
-    result = explained(refused("would_lose_quorum"), diagnose(incident.seen()), PLAYBOOK)
+    result = with_diagnosis(refused("would_lose_quorum"), diagnose(incident.seen()), PLAYBOOK)
     assert actions(result["refusal"]["next_step"]) == ["add_host", "remove"]

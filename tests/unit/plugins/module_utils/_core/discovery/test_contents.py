@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags import FLAGS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.contents import contents_of
-from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.evidence import Neighbor, Process
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.evidence import HostProcess, Process
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.instance import Host, find_instances
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.launch import Launch
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.overrides import (
@@ -78,7 +78,7 @@ def test_a_computed_variable_is_lost_unless_it_is_the_default_of_go():
 
 def test_a_script_and_the_other_programs_of_its_unit_are_losses():
     running = Process(7, group="/etcd.service", launch=Launch((), {"GOGC": "1", "SHLVL": "1"}))
-    neighbors = [Neighbor(8, "/etcd.service", ("tee",))]
+    neighbors = [HostProcess(8, "/etcd.service", ("tee",))]
     found = contents(command="/opt/run", control_group="/etcd.service", processes=[running], neighbors=neighbors)
     assert (found.variables, len(found.losses)) == ({"GOGC": "1"}, 2)
 

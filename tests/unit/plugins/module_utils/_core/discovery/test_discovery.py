@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery import pods
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.containers import Container
-from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.evidence import Neighbor, Process
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.evidence import HostProcess, Process
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.instance import (
     Host,
     find_instances,
@@ -204,7 +204,7 @@ def test_a_process_overrides_the_configuration_of_its_unit(running):
 @pytest.mark.parametrize("forces", [False, True])
 def test_a_running_process_explains_a_script(forces):
     commands = {3: "bash", 7: "etcd", 9: "tee"}
-    neighbors = [Neighbor(pid, GROUP, (program,)) for pid, program in commands.items()]
+    neighbors = [HostProcess(pid, GROUP, (program,)) for pid, program in commands.items()]
     script = unit("/run.sh", pid=3, environment={"ETCD_FORCE_NEW_CLUSTER": "true"} if forces else {})
     (found,) = instances([process("--data-dir=/d", group=GROUP)], [script], OPAQUE, neighbors=neighbors)
     assert (found.name, found.data_dir, found.problem, found.companions) == ("etcd", "/d", "", ("tee",))
@@ -216,7 +216,7 @@ def test_a_running_process_explains_a_script(forces):
     [
         ({"kills_all": False}, GROUP, {}),
         ({}, GROUP, {"own_group": GROUP}),
-        ({}, GROUP, {"neighbors": [Neighbor(pid, GROUP, ("etcd",)) for pid in (7, 8)]}),
+        ({}, GROUP, {"neighbors": [HostProcess(pid, GROUP, ("etcd",)) for pid in (7, 8)]}),
         ({}, f"{GROUP}/app.slice/inner.service", {}),
         ({}, f"/docker/1{GROUP}", {}),
     ],
@@ -239,7 +239,7 @@ def test_the_child_of_a_general_supervisor_has_no_unit(fields, group, host):
 def test_a_container_belongs_to_the_unit_that_controls_it(client, stop_command, is_linked):
     inside = process(container=Container("abcdefabcdef01", "etcd1", "etcd:3"), shares_network=False)
     owner = unit("/opt/run", pid=3, is_active=True, stop_command=stop_command)
-    found = instances([inside], [owner], neighbors=[Neighbor(3, GROUP, tuple(client.split()))])
+    found = instances([inside], [owner], neighbors=[HostProcess(3, GROUP, tuple(client.split()))])
     assert [(one.name, one.image, one.binary) for one in found] == ([("etcd", "etcd:3", "")] if is_linked else [])
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import CONTEXTS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm
 
@@ -29,7 +29,7 @@ GIB = 1 << 30
 
 
 def codes(observed):
-    return [concern.code for concern in concerns(observed)]
+    return [concern.code for concern in find_concerns(observed)]
 
 
 def with_status(observed, name, **changes):
@@ -74,7 +74,7 @@ def test_healthy_cluster_has_no_concerns(observed):
 )
 def test_concern_codes(observed, expected):
     assert codes(observed) == expected
-    assert all(one.data(context)["next_step"] for one in concerns(observed) for context in CONTEXTS)
+    assert all(one.data(context)["next_step"] for one in find_concerns(observed) for context in CONTEXTS)
 
 
 def test_the_next_step_depends_on_the_cause():
@@ -87,7 +87,7 @@ def test_the_next_step_depends_on_the_cause():
         cluster(*voters(4), lagging("m5", 5001)),
         *(replace(whole, alarms=(Alarm(id_of("m5"), kind),)) for kind in ("NOSPACE", "CORRUPT")),
     ]
-    found = [one for observed in states for one in concerns(observed)]
+    found = [one for observed in states for one in find_concerns(observed)]
     assert {one.member for one in found} == {"m5"}
     assert len({one.next_step for one in found}) == len(states)
 
@@ -117,4 +117,4 @@ def test_every_concern_is_a_sentence():
     observed = cluster(
         healthy("m1"), dead("m2"), learner("m4"), removed_ids=(7,), foreign_cluster_ids=(8,), rival_leader_ids=(1, 2)
     )
-    assert all(concern.message[-1] == "." and len(concern.message) > 10 for concern in concerns(observed))
+    assert all(concern.message[-1] == "." and len(concern.message) > 10 for concern in find_concerns(observed))

@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health import disks
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.causes import causes_first, is_explained
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.performance import performance_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     BROKEN,
@@ -68,7 +68,7 @@ def without_quorum(dead=0):
 )
 def test_only_new_syncs_count(fsyncs, commits, is_stalling, continues):
     first = reading([2.7])
-    watch = disks.DiskWatch(first, first).updated(reading([2.7, *fsyncs], commits))
+    watch = disks.DiskWatch(first, first).with_reading(reading([2.7, *fsyncs], commits))
     assert getattr(watch.slow_disk(), "is_stalling", None) == is_stalling
     assert watch.needs_reading(1, has_symptom=True) == continues
     assert not watch.needs_reading(disks.MAX_WATCH_SECONDS, has_symptom=True)
@@ -83,7 +83,7 @@ def test_a_commit_is_awaited_only_with_a_symptom(has_symptom):
 @pytest.mark.parametrize("other", [EndpointMetrics(), reading([3], member_id=2), reading([3])._replace(started_at=9)])
 def test_readings_of_another_process_are_ignored(other):
     watch = disks.DiskWatch(reading(), reading())
-    assert watch.updated(other) == watch
+    assert watch.with_reading(other) == watch
 
 
 @pytest.mark.parametrize(
@@ -106,7 +106,7 @@ def test_readings_of_another_process_are_ignored(other):
     ],
 )
 def test_findings_that_keep_their_next_step(observed, expected):
-    found = causes_first([*concerns(observed), *performance_findings(observed, 0)])
+    found = causes_first([*find_concerns(observed), *performance_findings(observed, 0)])
     assert [finding.code for finding in found if not is_explained(finding, found)] == expected
 
 
@@ -123,10 +123,10 @@ def test_findings_that_keep_their_next_step(observed, expected):
 )
 def test_a_refusal_names_only_a_disk_that_causes_it(observed, goal, owner):
     refused = refusal(observed, goal)
-    assert disks.may_explain(observed, refused)
+    assert disks.slow_disk_may_explain(observed, refused)
     target = observed.member(id_of(goal.identity.name))
     found = disks.with_disk_as_cause(observed, refused, target, leaves=goal.state == "absent")
     if owner is None:
         assert found is None
     else:
-        assert (found.code, found.next_step) == (refused.code, disks.remedy(owner))
+        assert (found.code, found.next_step) == (refused.code, disks.slow_disk_remedy(owner))

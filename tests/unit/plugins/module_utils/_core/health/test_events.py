@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.health.events im
     detect_events,
     unreachable_conditions,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import Expiring
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import ExpiringCertificate
 
 from tests.unit.plugins.module_utils._core.clusters import (
     alarmed,
@@ -29,7 +29,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
 
 HEALTHY = cluster(*voters(3))
 ONE_DOWN = cluster(*voters(3, 1))
-EXPIRES = Expiring("m1", "server.crt", 7)
+EXPIRES = ExpiringCertificate("m1", "server.crt", 7)
 
 
 def reported_events(*polls):

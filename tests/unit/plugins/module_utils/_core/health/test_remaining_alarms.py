@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.alarms import disarm_step
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import CORRUPT, NOSPACE, Alarm
@@ -33,7 +33,7 @@ REMOVED = 0xDEAD
 def test_the_alarm_of_a_removed_member(kind):
     observed = cluster(*voters(3), alarms=(Alarm(REMOVED, kind),))
     assert not is_healthy_cluster(observed)
-    assert [(finding.code, finding.next_step) for finding in concerns(observed)] == [("alarm", disarm_step(kind))]
+    assert [(finding.code, finding.next_step) for finding in find_concerns(observed)] == [("alarm", disarm_step(kind))]
 
 
 @pytest.mark.parametrize(
@@ -57,6 +57,6 @@ def test_an_alarm_without_a_member_id_needs_a_comparison_first():
     observed = replace(
         healthy, statuses=tuple(replace(status, errors=("alarm:CORRUPT ",)) for status in healthy.statuses)
     )
-    (finding,) = concerns(observed)
+    (finding,) = find_concerns(observed)
     assert (alarms_of(observed), is_healthy_cluster(observed)) == ((Alarm(0, CORRUPT),), False)
     assert (finding.member, options_in(wording(finding.next_step, MODULE), "state")) == ("", {"state": "absent"})

@@ -7,7 +7,12 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.key_usage import MAX_PREFIXES, KeyUsage
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.space import Room, Space, after_failure, rooms_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.space import (
+    Room,
+    Space,
+    failed_defragmentation_step,
+    rooms_of,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import Plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
@@ -31,14 +36,14 @@ def usage_of(sizes, is_complete=True):
 
 
 def test_any_member_without_room_refuses_the_whole_plan():
-    assert Space(ROOMS).checked(Plan(STEPS), FULL, ()).code == "disk_full"
-    assert Space(ROOMS).checked(Plan(STEPS[:2]), FULL, ()) == Plan(STEPS[:2])
-    assert Space(None).checked(Plan(STEPS), FULL, ()) == Plan(STEPS)
+    assert Space(ROOMS).check_plan(Plan(STEPS), FULL, ()).code == "disk_full"
+    assert Space(ROOMS).check_plan(Plan(STEPS[:2]), FULL, ()) == Plan(STEPS[:2])
+    assert Space(None).check_plan(Plan(STEPS), FULL, ()) == Plan(STEPS)
 
 
 @pytest.mark.parametrize("space", [Space(ROOMS, accept=["disk_full"]), Space(ROOMS[:2])])
 def test_an_accepted_or_unknown_disk_is_a_warning(space):
-    assert len(space.checked(Plan(STEPS), FULL, ()).warnings) == 1
+    assert len(space.check_plan(Plan(STEPS), FULL, ()).warnings) == 1
 
 
 @pytest.mark.parametrize(
@@ -47,7 +52,7 @@ def test_an_accepted_or_unknown_disk_is_a_warning(space):
 )
 def test_history_that_is_compacted_needs_no_room(live, is_complete, compacts, fits):
     space = Space(ROOMS, lambda: usage_of({b"k": live}, is_complete))
-    assert isinstance(space.checked(Plan(STEPS), FULL, [Step(COMPACT)] * compacts), Plan) == fits
+    assert isinstance(space.check_plan(Plan(STEPS), FULL, [Step(COMPACT)] * compacts), Plan) == fits
 
 
 def test_a_disk_without_inodes_has_no_room_and_that_of_the_wal_is_ignored():
@@ -56,12 +61,12 @@ def test_a_disk_without_inodes_has_no_room_and_that_of_the_wal_is_ignored():
 
 
 def test_a_failure_names_the_space():
-    assert "102 MB" in wording(after_failure(FULL, STEPS[0], "no space left on device"), MODULE)
+    assert "102 MB" in wording(failed_defragmentation_step(FULL, STEPS[0], "no space left on device"), MODULE)
 
 
 def test_only_a_full_quota_names_the_prefixes():
     space = Space(None, lambda: usage_of({b"/a/1": 1}))
-    found = (space.checked(Refusal(code, "", ""), FULL, ()) for code in ("space_not_freed", "no_quorum"))
+    found = (space.check_plan(Refusal(code, "", ""), FULL, ()) for code in ("space_not_freed", "no_quorum"))
     assert ["/a/" in one.message for one in found] == [True, False]
 
 

@@ -7,13 +7,13 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import Instant, Lease
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import steps_for
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import defragmentation_steps
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.unattended import (
     check_no_run,
     check_not_corrupt,
-    own_part,
-    unattended,
+    check_unattended_plan,
+    plan_for_own_member,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import Plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.textfile import (
@@ -57,23 +57,23 @@ def with_alarm(kind):
 )
 def test_a_run_may_be_in_progress_after_a_boot_or_an_expiry(lease, uptime, is_busy):
     other = check_no_run(lease, Instant("boot", uptime))
-    assert (unattended(WORK, THREE, other, ()) != WORK) == is_busy
-    assert unattended(Plan(), THREE, other, ()) == Plan()
+    assert (check_unattended_plan(WORK, THREE, other, ()) != WORK) == is_busy
+    assert check_unattended_plan(Plan(), THREE, other, ()) == Plan()
 
 
 def test_each_timer_defragments_its_own_member_in_turn_and_the_last_disarms():
     full = with_alarm("NOSPACE")
-    first, second, move, last = steps_for(full, full.members)
+    first, second, move, last = defragmentation_steps(full, full.members)
     compact, disarm = Step(COMPACT), Step(DISARM_NOSPACE)
     plan, rest = Plan((compact, first, second, move, last, disarm)), Plan((move, last, disarm))
-    assert own_part(plan, full, first.name, 0).steps == (compact, first)
-    assert own_part(plan, full, last.name, 6).retry_policy == WAIT
-    assert own_part(plan, full, second.name, 6).steps == (compact, second)
-    assert own_part(plan, full, last.name, 60).steps == (compact, move, last)
-    assert own_part(rest, full, last.name, 0) == rest
-    assert own_part(rest, THREE, first.name, 0) == Plan()
-    skipped = own_part(rest, full, first.name, 60)
-    assert (skipped.retry_policy, own_part(skipped, full, first.name, 0)) == (FINAL, skipped)
+    assert plan_for_own_member(plan, full, first.name, 0).steps == (compact, first)
+    assert plan_for_own_member(plan, full, last.name, 6).retry_policy == WAIT
+    assert plan_for_own_member(plan, full, second.name, 6).steps == (compact, second)
+    assert plan_for_own_member(plan, full, last.name, 60).steps == (compact, move, last)
+    assert plan_for_own_member(rest, full, last.name, 0) == rest
+    assert plan_for_own_member(rest, THREE, first.name, 0) == Plan()
+    skipped = plan_for_own_member(rest, full, first.name, 60)
+    assert (skipped.retry_policy, plan_for_own_member(skipped, full, first.name, 0)) == (FINAL, skipped)
 
 
 def test_no_timer_acts_on_corruption():
@@ -81,11 +81,16 @@ def test_no_timer_acts_on_corruption():
 
 
 def test_it_waits_for_a_member_and_needs_one_to_spare():
-    found = (unattended(Refusal(code, "", ""), THREE, None, ()) for code in ("member_unhealthy", "version_bug"))
+    found = (
+        check_unattended_plan(Refusal(code, "", ""), THREE, None, ()) for code in ("member_unhealthy", "version_bug")
+    )
     assert [one.retry_policy for one in found] == [WAIT, FINAL]
-    assert unattended(WORK, cluster(*voters(2)), None, ()).code == "would_stop_writes"
-    assert unattended(WORK, cluster(*voters(2)), None, all_codes_but("would_stop_writes")).code == "would_stop_writes"
-    assert unattended(WORK, cluster(*voters(2)), None, ["would_stop_writes"]) == WORK
+    assert check_unattended_plan(WORK, cluster(*voters(2)), None, ()).code == "would_stop_writes"
+    assert (
+        check_unattended_plan(WORK, cluster(*voters(2)), None, all_codes_but("would_stop_writes")).code
+        == "would_stop_writes"
+    )
+    assert check_unattended_plan(WORK, cluster(*voters(2)), None, ["would_stop_writes"]) == WORK
 
 
 @pytest.mark.parametrize(

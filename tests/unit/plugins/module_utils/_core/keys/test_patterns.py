@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import (
     Pattern,
     covering_prefix,
-    escaped,
+    exact_pattern,
     patterns_text,
     printable,
     range_text,
@@ -48,8 +48,8 @@ def test_only_the_asterisk_and_its_escapes_are_special(text, matched, other):
 
 def test_an_escaped_key_matches_itself_and_is_plain_text():
     key = bytes(range(256)) + rb"\x41"
-    assert Pattern(escaped(key)).matches(key)
-    assert re.fullmatch(r"[\w/.:@+~\\-]+", escaped(key), re.ASCII)
+    assert Pattern(exact_pattern(key)).matches(key)
+    assert re.fullmatch(r"[\w/.:@+~\\-]+", exact_pattern(key), re.ASCII)
 
 
 def test_no_range_with_a_selected_key_is_missed_and_its_prefix_covers_it():

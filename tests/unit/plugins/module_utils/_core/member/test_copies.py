@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import peer_urls_to_view
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ELECTION, FINAL
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Duplicate, PeerView
@@ -44,7 +44,7 @@ def test_a_duplicate_refuses_every_goal_at_once(goal):
 @pytest.mark.parametrize("facts", [{"duplicates": (Duplicate(1, ("a", "b")),)}, {"rival_leader_ids": (1, 2)}])
 def test_a_split_cluster_is_not_healthy(facts):
     split = replace(BEFORE, **facts)
-    assert (is_healthy_cluster(split), [finding.code for finding in concerns(split)]) == (False, ["split_brain"])
+    assert (is_healthy_cluster(split), [finding.code for finding in find_concerns(split)]) == (False, ["split_brain"])
 
 
 def test_a_copy_that_has_not_published_its_name_is_not_added():

@@ -16,9 +16,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster, Member
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.peer_urls import (
     InvalidPeerURLError,
-    comparable,
+    comparable_urls,
     normalise,
-    normalise_one,
+    normalise_url,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.projection import project, without_nospace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum, is_healthy, quorum_of
@@ -104,7 +104,7 @@ def keeps_a_voter(step: Step, before: Cluster, after: Cluster) -> bool:
 
 
 def keeps_peer_urls_unique(step: Step, before: Cluster, after: Cluster) -> bool:
-    urls = [url for member in after.members for url in comparable(member.peer_urls)]
+    urls = [url for member in after.members for url in comparable_urls(member.peer_urls)]
     return len(urls) == len(set(urls))
 
 
@@ -250,7 +250,7 @@ def look_alikes(draw: st.DrawFn) -> Cluster:
 
 
 def matches(member: Member, identity: Identity) -> bool:
-    same_urls = {normalise_one(url) for url in member.peer_urls} == {normalise_one(url) for url in identity.peer_urls}
+    same_urls = {normalise_url(url) for url in member.peer_urls} == {normalise_url(url) for url in identity.peer_urls}
     return member.member_id in identity.member_ids or member.name == identity.name or same_urls
 
 
@@ -263,7 +263,7 @@ def matches(member: Member, identity: Identity) -> bool:
 )
 @example(cluster(*(healthy("pg", [f"http://10.0.0.{number}:2380"], number) for number in (2, 3))), "pg", [], {1}, False)
 def test_lookup_never_matches_partially(observed, name, urls, ids, updates_urls):
-    identity = Identity(name, tuple(sorted({normalise_one(url) for url in urls})), tuple(sorted(ids)))
+    identity = Identity(name, tuple(sorted({normalise_url(url) for url in urls})), tuple(sorted(ids)))
     found = find(observed, identity, updates_urls)
     exact = [member for member in observed.members if matches(member, identity)]
     if isinstance(found, Member):
@@ -289,9 +289,9 @@ def test_every_member_is_found_by_its_id(observed):
 
 @given(URLS)
 def test_normalisation_is_idempotent(url):
-    once = normalise_one(url)
-    assert normalise_one(once) == once
-    assert comparable([url]) == comparable([once])
+    once = normalise_url(url)
+    assert normalise_url(once) == once
+    assert comparable_urls([url]) == comparable_urls([once])
 
 
 @given(st.text(st.characters(codec="utf-8"), max_size=30), st.booleans())

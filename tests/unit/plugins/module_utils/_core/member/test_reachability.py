@@ -9,10 +9,10 @@ import itertools
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, plan_moves
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.move import Move
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns, unverified_links
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns, unverified_links
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import (
     needs_verification,
     peer_urls_to_explain,
@@ -157,7 +157,7 @@ def test_accepting_a_dead_learner_does_not_wait_for_its_links():
 @pytest.mark.parametrize("state", [UNTESTED, BROKEN])
 def test_a_plan_leaves_the_links_of_a_learner_to_its_promotion(state):
     wanted = [DesiredMember(f"m{number}", (url(number),)) for number in (1, 2, 3, 4)]
-    assert [(move.action, move.refusal) for move in moves(joining(state), wanted)] == [("promote", None)]
+    assert [(move.action, move.refusal) for move in plan_moves(joining(state), wanted)] == [("promote", None)]
 
 
 # Quorum
@@ -189,7 +189,8 @@ def test_a_plan_removes_the_first_member_only_after_a_correction():
     def planned(second_url):
         wanted = [DesiredMember("m2", (second_url,), True), DesiredMember("m3", (url(3),), True)]
         return [
-            move.refusal.code if move.refusal else move.action for move in moves(with_disconnected(3, (2, 3)), wanted)
+            move.refusal.code if move.refusal else move.action
+            for move in plan_moves(with_disconnected(3, (2, 3)), wanted)
         ]
 
     assert planned(url(2)) == ["would_lose_quorum"]
@@ -233,7 +234,7 @@ def test_the_fault_tolerance_is_the_most_failures_that_always_leave_a_connected_
 
 def test_each_unreachable_member_is_a_finding():
     links = tuple(Link(id_of(source), id_of(target), BROKEN) for source, target in (("m2", "m3"), ("m3", "m2")))
-    found = concerns(with_disconnected(3, (2, 3), links=(*links, Link(id_of("m2"), id_of("m1"), SUSPECT))))
+    found = find_concerns(with_disconnected(3, (2, 3), links=(*links, Link(id_of("m2"), id_of("m1"), SUSPECT))))
     assert [(finding.code, finding.member) for finding in found] == [
         ("peer_url_unreachable", "m2"),
         ("peer_url_unreachable", "m3"),
@@ -246,7 +247,7 @@ def test_each_unreachable_member_is_a_finding():
 def test_closed_port_is_reported_only_for_its_own_member(reverse_is_written, members):
     inactive = Link(id_of("m3"), id_of("m2"), BROKEN, has_connected=True, loses_messages=True)
     reverse = Link(id_of("m2"), id_of("m3"), BROKEN, has_connected=True, loses_messages=reverse_is_written)
-    found = concerns(cluster(*voters(3), links=(inactive, reverse)))
+    found = find_concerns(cluster(*voters(3), links=(inactive, reverse)))
     assert [finding.member for finding in found] == members
 
 

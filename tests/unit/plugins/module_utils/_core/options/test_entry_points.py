@@ -106,18 +106,18 @@ def test_only_a_new_root_password_must_fit_bcrypt(change):
 
 @pytest.mark.parametrize(("group", "codes"), [("etcd", []), ("all", ["needs_all_hosts"])])
 def test_a_run_needs_the_whole_group(group, codes):
-    assert [one.code for one in role_controller.absent_hosts(group, CONTROLLER)] == codes
+    assert [one.code for one in role_controller.absent_host_refusals(group, CONTROLLER)] == codes
 
 
 def test_each_required_variable_of_the_argument_specs_is_asked_for():
     specs = load_yaml((ROOT / "roles/etcd_cluster/meta/argument_specs.yml").read_text())["argument_specs"]
     for entry_point, spec in specs.items():
         required = [name for name, option in spec.get("options", {}).items() if option.get("required")]
-        refusal = entry_points.missing_variable(entry_point, parser.Parsed())
+        refusal = entry_points.check_required_variable(entry_point, parser.Parsed())
         assert (refusal.message.split()[:1] if refusal else []) == required
         for value in ("n1", ["invalid"]):
             given = parser.parse(required, lambda _name, _values, value=value: value)
-            assert not entry_points.missing_variable(entry_point, given)
+            assert not entry_points.check_required_variable(entry_point, given)
 
 
 @pytest.mark.parametrize(
@@ -130,7 +130,7 @@ def test_each_required_variable_of_the_argument_specs_is_asked_for():
     ],
 )
 def test_a_selection_of_keys_changes_only_what_restore_does(entry_point, variable, operation):
-    assert entry_points.selected(entry_point, {parser.PREFIX + variable: None}) == operation
+    assert entry_points.selected_operation(entry_point, {parser.PREFIX + variable: None}) == operation
 
 
 def test_a_key_restore_checks_its_selection_on_any_cluster_and_needs_not_all_hosts():

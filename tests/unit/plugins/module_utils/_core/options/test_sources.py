@@ -11,9 +11,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options.sources 
     RECORDED,
     Definitions,
     Sources,
-    next_inputs,
+    inputs_to_record,
+    names_not_loaded,
     origins_of,
-    unloaded,
 )
 
 SCHEDULE, SETTINGS, TLS = "etcd_cluster_backup_schedule", "etcd_cluster_settings", "etcd_cluster_tls"
@@ -35,7 +35,7 @@ def called(playbook="", play=(), inventory=(), files=(), extra=(), inventories=(
 def deployed(*runs):
     record = None
     for sources in runs:
-        record = next_inputs(record, sources)
+        record = inputs_to_record(record, sources)
     return record
 
 
@@ -84,15 +84,15 @@ CASES = {
 @pytest.mark.parametrize("case", CASES)
 def test_a_variable_is_deleted_only_if_its_sources_are_loaded(case):
     earlier, sources, expected = CASES[case]
-    assert unloaded(deployed(*earlier), sources) == sorted(expected)
+    assert names_not_loaded(deployed(*earlier), sources) == sorted(expected)
 
 
 @pytest.mark.parametrize("case", CASES)
 def test_a_repeated_deployment_keeps_the_record_and_is_not_refused(case):
     earlier, sources, _expected = CASES[case]
     record = deployed(*earlier, sources)
-    assert next_inputs(record, sources) == record
-    assert record is None or unloaded(record, sources) == []
+    assert inputs_to_record(record, sources) == record
+    assert record is None or names_not_loaded(record, sources) == []
 
 
 @pytest.mark.parametrize(

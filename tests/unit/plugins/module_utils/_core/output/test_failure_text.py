@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.controller import missing_group
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.controller import missing_group_refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import brief_result, failure_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.lines import table
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
@@ -64,7 +64,7 @@ def test_the_brief_result_keeps_the_code_and_the_warnings():
     ids=["no group", "named by a host", "named for all hosts", "misspelled with -e"],
 )
 def test_a_missing_group_is_named_with_the_way_to_select_one(group, named, words):
-    refusal = missing_group(group, {"store": ["n1"]}, named)
+    refusal = missing_group_refusal(group, {"store": ["n1"]}, named)
     assert (refusal.code, words[0] in refusal.message, words[1] in refusal.next_step) == (
         "invalid_variable",
         True,

@@ -11,7 +11,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.move import Move
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output import report
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, worded
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, render_advice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import BLOCKING, CheckResult
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import FeatureGates, Status
@@ -232,7 +232,7 @@ def test_a_refusal_with_its_arithmetic():
         "before": {"voters": 3, "size": 2, "healthy": 2, "fault_tolerance": 0},
         "after": {"voters": 4, "size": 3, "healthy": 2, "fault_tolerance": 0},
     }
-    assert json.loads(json.dumps(worded(data, MODULE))) == worded(data, MODULE)
+    assert json.loads(json.dumps(render_advice(data, MODULE))) == render_advice(data, MODULE)
 
 
 def test_refusal_without_arithmetic_keeps_the_keys():

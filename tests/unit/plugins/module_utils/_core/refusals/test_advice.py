@@ -14,7 +14,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan_warn
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser import SECRETS, TYPES
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.lines import wrap
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice, terms
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import Advice, advise, joined, worded
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import (
+    Advice,
+    advise,
+    join_advice,
+    render_advice,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import is_foreign
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
@@ -178,7 +183,7 @@ def test_combined_text_keeps_every_wording():
     one = Advice("m", "p", "")
     assert "<" + one + ">" == Advice("<m>", "<p>", "<>")
     assert advise("{} {}", "{x}", one) == Advice("{x} m", "{x} p", "{x} ")
-    assert joined(", ", ["a", one]) == Advice("a, m", "a, p", "a")
+    assert join_advice(", ", ["a", one]) == Advice("a, m", "a, p", "a")
 
 
 def test_formatting_does_not_drop_a_wording_silently():
@@ -188,10 +193,12 @@ def test_formatting_does_not_drop_a_wording_silently():
 
 def test_result_is_worded_at_any_depth():
     plain = {"members": ({"name": "n1"},)}
-    result = worded({"plain": plain, "warnings": ("w", Advice("m", "p")), "error": {"step": Advice("m")}}, "playbook")
+    result = render_advice(
+        {"plain": plain, "warnings": ("w", Advice("m", "p")), "error": {"step": Advice("m")}}, "playbook"
+    )
     assert result == {"plain": plain, "warnings": ["w", "p"], "error": {"step": "m"}}
     assert result["plain"] is plain
-    assert worded(["a"], "module") == ["a"]
+    assert render_advice(["a"], "module") == ["a"]
 
 
 def test_values_in_commands_are_quoted():

@@ -18,9 +18,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice 
     either,
     in_order,
     remedies_of,
-    worded,
+    render_advice,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.remedy import printed, without
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.remedy import drop_remedies, format_remedies
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import Finding, Symptom, finding_of
 
 STEP = in_order("Look.", either("Start it.", "Remove it.", "Upgrade."), "", "Look.", "Retry.")
@@ -36,7 +36,7 @@ STEP = in_order("Look.", either("Start it.", "Remove it.", "Upgrade."), "", "Loo
     ],
 )
 def test_the_remaining_remedies_are_whole_sentences(dropped, text):
-    assert printed(without(remedies_of(STEP, PLAYBOOK), lambda remedy: remedy.text in dropped)) == text
+    assert format_remedies(drop_remedies(remedies_of(STEP, PLAYBOOK), lambda remedy: remedy.text in dropped)) == text
 
 
 def test_a_command_keeps_its_data_within_a_sentence():
@@ -63,7 +63,7 @@ def test_a_remedy_knows_whether_it_discards_data(step, discards):
 @pytest.mark.parametrize("context", [PLAYBOOK, FOREIGN])
 def test_the_role_gets_the_remedies_and_symptoms_of_a_module(context):
     finding = Finding("slow_disk", "", either(terms.START, terms.rebuild("n1")), explains=(Symptom("lag", "n1"),))
-    sent = json.dumps(worded(finding.module_data(context), context, keeps_remedies=True))
+    sent = json.dumps(render_advice(finding.module_data(context), context, keeps_remedies=True))
     received = finding_of(json.loads(sent))
     assert remedies_of(received.next_step, context) == remedies_of(finding.next_step, context)
     assert received.explains == finding.explains

@@ -6,7 +6,7 @@
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity import identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.host_history import due_record
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import Signed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import CertificateIdentity
 
 from .runs import HOSTS, PKI
 
@@ -22,8 +22,8 @@ STAGES = {
 
 def read(_host, _file, text):
     if text.startswith("by "):
-        return (Signed("member", "CA", signing_key=text[3:], declares_ca=False),)
-    return tuple(Signed("CA", "CA", key=word, public_key=word) for word in text.split())
+        return (CertificateIdentity("member", "CA", signing_key=text[3:], declares_ca=False),)
+    return tuple(CertificateIdentity("CA", "CA", key=word, public_key=word) for word in text.split())
 
 
 def set_directory(run, stage):

@@ -21,8 +21,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.downgrad
     check_storage_downgraded,
     check_storage_upgraded,
     diff_text,
-    enabled,
     parse_target,
+    predict_enabled,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.downgrade_plan import downgrade
 from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.downgrade_progress import (
@@ -307,7 +307,7 @@ def test_cancellation_is_verified_on_the_members():
 
 def test_check_mode_projection():
     before = of("3.7.3", "3.6.16")
-    after = enabled(before, V36)
+    after = predict_enabled(before, V36)
     assert diff_text(before) == (
         "m1: etcd 3.7.3, storage version 3.7.0\nm2: etcd 3.6.16, storage version 3.6.0\ndowngrade: off\n"
     )
@@ -315,7 +315,7 @@ def test_check_mode_projection():
         "m1: etcd 3.7.3, storage version 3.6.0\nm2: etcd 3.6.16, storage version 3.6.0\ndowngrade: 3.6.0\n"
     )
     assert is_storage_downgraded(after, V36)
-    assert diff_text(rules.cancelled(after)).endswith("downgrade: off\n")
+    assert diff_text(rules.predict_cancelled(after)).endswith("downgrade: off\n")
 
 
 def test_mixed_versions_suggest_next_steps():

@@ -17,7 +17,7 @@ CANNOT_PUBLISH = '{"level":"warn","msg":"failed to publish local member to clust
 
 
 def test_other_settings_stay_out_of_the_record():
-    assert rollback.relevant({**BEFORE, "ETCD_AUTH_TOKEN": "secret"}) == BEFORE
+    assert rollback.relevant_settings({**BEFORE, "ETCD_AUTH_TOKEN": "secret"}) == BEFORE
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ def test_a_member_that_loads_or_receives_data_is_not_isolated(log, idle, isolate
 def test_a_member_that_lags_is_only_slow(third, slow):
     observed = cluster(healthy("m1"), healthy("m2"), third)
     (member,) = (one for one in observed.members if one.name == "m3")
-    assert rollback.works_with_change(observed, member.member_id) is slow
+    assert rollback.only_lags_or_lost_vote(observed, member.member_id) is slow
 
 
 @pytest.mark.parametrize(

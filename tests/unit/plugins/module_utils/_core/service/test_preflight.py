@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.service import p
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.listen_addresses import listen_addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.trial_settings import (
     TrialSettings,
-    outside_unit,
+    settings_outside_unit,
 )
 
 CLIENTS, PEERS = "ETCD_LISTEN_CLIENT_URLS", "ETCD_LISTEN_PEER_URLS"
@@ -61,7 +61,9 @@ def test_shared_port_stays_shared_and_maps_back():
 def test_input_files_are_resolved_as_in_the_unit():
     settings = {"ETCD_AUTH_TOKEN": "jwt,priv-key=key,pub-key=/pub", "ETCD_PEER_CRL_FILE": "/inside/crl"}
     unit = "[Service]\nWorkingDirectory=-/srv\nBindPaths=/outside:/inside /pub"
-    assert outside_unit(settings, unit, {"/pub": "/new"}) == {"ETCD_AUTH_TOKEN": "jwt,priv-key=/srv/key,pub-key=/new"}
+    assert settings_outside_unit(settings, unit, {"/pub": "/new"}) == {
+        "ETCD_AUTH_TOKEN": "jwt,priv-key=/srv/key,pub-key=/new"
+    }
 
 
 def test_client_urls_share_a_socket():
@@ -91,8 +93,8 @@ def test_unlimited_or_invalid_quota_is_left_to_etcd(quota):
 
 def test_error_is_traced_to_a_setting():
     settings = {"ETCD_NAME": "n1", "ETCD_MAX_WALS": "x", "ETCD_KEY_FILE": "/key", "ETCD_INITIAL_CLUSTER_STATE": "new"}
-    assert preflight.named_in("bad --max-wals[x]", settings) == ["ETCD_MAX_WALS"]
-    assert preflight.named_in("open /key: bad name", settings) == ["ETCD_KEY_FILE"]
+    assert preflight.settings_named_in("bad --max-wals[x]", settings) == ["ETCD_MAX_WALS"]
+    assert preflight.settings_named_in("open /key: bad name", settings) == ["ETCD_KEY_FILE"]
     assert preflight.optional_settings(settings) == ["ETCD_MAX_WALS"]
 
 

@@ -29,7 +29,7 @@ def history(seconds, counters, running=lambda _now: ALL, urls=lambda _now: ()):
     found = ()
     for now in (step / 2 for step in range(int(2 * seconds) + 1)):
         reading = evidence.Reading(now, now, counters(now), frozenset(running(now)), frozenset(urls(now)))
-        found = evidence.extended(found, reading)
+        found = evidence.with_reading(found, reading)
     return found
 
 
@@ -129,12 +129,12 @@ def test_the_time_in_which_the_target_was_down_does_not_count():
 def test_readings_from_before_an_update_or_a_long_pause_do_not_count():
     assert link(history(22, closed, urls=lambda now: ("new" if now >= 20 else "old",)), LEADER, A).state == SUSPECT
     old = history(10, closed)
-    assert link(evidence.extended(old, old[-1]._replace(began=60, ended=60)), LEADER, A).state == SUSPECT
+    assert link(evidence.with_reading(old, old[-1]._replace(began=60, ended=60)), LEADER, A).state == SUSPECT
 
 
 def test_a_slow_reading_does_not_count_as_time_between_readings():
     first = evidence.Reading(0, 5, closed(0), frozenset(ALL), frozenset())
-    assert link(evidence.extended((first,), first._replace(began=6, ended=11)), LEADER, A).state == SUSPECT
+    assert link(evidence.with_reading((first,), first._replace(began=6, ended=11)), LEADER, A).state == SUSPECT
 
 
 def test_the_history_is_bounded():

@@ -9,9 +9,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.peer_urls import (
     InvalidPeerURLError,
     addresses,
-    comparable,
+    comparable_urls,
     normalise,
-    normalise_one,
+    normalise_url,
 )
 
 # URLs that etcd accepts (tested with member add on 3.5.30), and their normalised forms.
@@ -121,8 +121,8 @@ ONLY_PYTHON = [
 
 @pytest.mark.parametrize(("given", "form"), ACCEPTED.items())
 def test_valid_url_is_normalised(given, form):
-    assert normalise_one(given) == form
-    assert normalise_one(form) == form
+    assert normalise_url(given) == form
+    assert normalise_url(form) == form
 
 
 @pytest.mark.parametrize("given", [*REFUSED, *STRICTER, *ONLY_PYTHON])
@@ -158,7 +158,7 @@ def test_invalid_url_is_rejected(given):
 )
 def test_error_names_the_cause(given, reason):
     with pytest.raises(InvalidPeerURLError) as caught:
-        normalise_one(given)
+        normalise_url(given)
     assert reason in str(caught.value)
 
 
@@ -217,12 +217,12 @@ DIFFERENT = [
 
 @pytest.mark.parametrize(("one", "other"), SAME)
 def test_equivalent_urls_compare_equal(one, other):
-    assert comparable(one) == comparable(other)
+    assert comparable_urls(one) == comparable_urls(other)
 
 
 @pytest.mark.parametrize(("one", "other"), DIFFERENT)
 def test_different_urls_compare_unequal(one, other):
-    assert comparable(one) != comparable(other)
+    assert comparable_urls(one) != comparable_urls(other)
 
 
 def test_http_and_https_are_two_urls_at_one_address():

@@ -6,14 +6,14 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, plan_moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member import learner_progress
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import LEADER, RUNNING, STOPPABLE, Goal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import member_status_data, refusal_data
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.quorum import snapshot_remedy
-from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.rollback import works_with_change
+from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.rollback import only_lags_or_lost_vote
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state import link_evidence
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import BROKEN, Link, PeerCounters, Transfer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.transfers import transfers_of
@@ -43,7 +43,7 @@ def transfer_after(*readings):
     history = ()
     for now, counters in enumerate(readings):
         reading = link_evidence.Reading(now, now, {LEADER_ID: {M3: counters}}, frozenset(), frozenset())
-        history = link_evidence.extended(history, reading)
+        history = link_evidence.with_reading(history, reading)
     return transfers_of(JOINING, history)[1]
 
 
@@ -101,7 +101,7 @@ def test_other_goals_wait_for_a_voter_that_is_receiving(state, name):
 
 
 def test_reports():
-    assert [(finding.code, finding.severity) for finding in concerns(JOINING) if finding.member] == [
+    assert [(finding.code, finding.severity) for finding in find_concerns(JOINING) if finding.member] == [
         ("receiving_snapshot", "warning")
     ]
     assert [member_status_data(JOINING, member)["receiving_snapshot"] for member in JOINING.members] == [
@@ -110,13 +110,15 @@ def test_reports():
         True,
     ]
     assert warnings(RETURNING, present("m3")) != warnings(cluster(*voters(3, 1)), present("m3"))
-    assert works_with_change(RETURNING, M3)
+    assert only_lags_or_lost_vote(RETURNING, M3)
 
 
 @pytest.mark.parametrize(("observed", "actions"), [(JOINING, ["promote"]), (RETURNING, ["start"])])
 def test_a_deployment_awaits_the_member_and_does_not_rebuild_it(observed, actions):
     desired = [DesiredMember(name, (url(name),), has_data=True) for name in ("m1", "m2", "m3")]
-    assert [(move.action, move.refusal) for move in moves(observed, desired)] == [(action, None) for action in actions]
+    assert [(move.action, move.refusal) for move in plan_moves(observed, desired)] == [
+        (action, None) for action in actions
+    ]
 
 
 @pytest.mark.parametrize(

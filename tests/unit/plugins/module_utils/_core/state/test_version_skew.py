@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.version_skew import (
     describe_skew,
     minor_text,
@@ -72,9 +72,11 @@ def test_minor_text(version, minor):
 )
 def test_mixed_versions_and_downgrades_are_concerns(observed, codes):
     """A lagging storage version is not a concern: it catches up within seconds, and an upgrade waits for it."""
-    assert [concern.code for concern in concerns(observed)] == codes
+    assert [concern.code for concern in find_concerns(observed)] == codes
 
 
 def test_downgrade_message():
     going_down = stored(cluster(healthy("m1"), version="3.7.3"), "3.6.0", m1="3.7.0")
-    assert concerns(going_down)[0].message == "A downgrade to 3.6 is in progress. No member can join until it ends."
+    assert (
+        find_concerns(going_down)[0].message == "A downgrade to 3.6 is in progress. No member can join until it ends."
+    )

@@ -118,7 +118,7 @@ def test_vendor_build_is_not_a_pre_release(text, is_before):
     ],
 )
 def test_comparison_ignores_vendor_suffixes(text, release, is_same):
-    assert versions.same_release(text, release) is is_same
+    assert versions.is_same_release(text, release) is is_same
 
 
 def test_prefix_and_suffix_are_stripped():

@@ -8,8 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, plan_moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import (
     Threshold,
     plan_defragmentation,
@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan impo
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, wording
-from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.rollback import works_with_change
+from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.rollback import only_lags_or_lost_vote
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import RaftMetrics
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import (
     Quorum,
@@ -123,20 +123,20 @@ def test_plans(observed, goal, expected):
 def test_a_refused_stop_is_final_and_offers_the_rebuild_like_the_finding():
     observed = with_lost_votes(3, "m3")
     refused = refusal(observed, Goal(STOPPABLE, identity("m2"), accept=frozenset({"would_lose_quorum"})))
-    found = {finding.code: finding for finding in concerns(observed)}
+    found = {finding.code: finding for finding in find_concerns(observed)}
     assert (list(found), found["vote_lost"].member) == (["no_fault_tolerance", "vote_lost"], "m3")
     assert (refused.final, refused.next_step) == (True, found["vote_lost"].next_step)
     assert wording(terms.rebuild("m3"), PLAYBOOK) in wording(refused.next_step, PLAYBOOK)
 
 
 def test_a_rollback_does_not_restore_the_vote():
-    assert works_with_change(with_lost_votes(3, "m3"), M3)
+    assert only_lags_or_lost_vote(with_lost_votes(3, "m3"), M3)
 
 
 def test_one_of_two_such_members_can_be_replaced():
     observed = cluster(*voters(2), dead("m3"), lost_vote_ids=(id_of("m2"), M3), has_quorum=True)
     desired = [DesiredMember(name, (url(name),), has_data=name != "m3") for name in ("m1", "m2", "m3")]
-    planned = [(move.action, move.refusal) for move in moves(observed, desired)]
+    planned = [(move.action, move.refusal) for move in plan_moves(observed, desired)]
     assert planned == [("remove", None), ("add_learner", None), ("start", None), ("promote", None)]
 
 

@@ -14,15 +14,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_
     DUE,
     ROTATE_CA,
     HostCertificates,
-    Intent,
+    RenewalIntent,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import plan_certificates
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import Expiring, expiry_lines
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import ExpiringCertificate, expiry_lines
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.renewal import CA_REPLACED
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, Signed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, CertificateIdentity
 
 NOW = 100
-OLD, NEW = (Signed("ca", "ca", key, public_key=key, not_after=NOW + 1) for key in ("old", "new"))
+OLD, NEW = (CertificateIdentity("ca", "ca", key, public_key=key, not_after=NOW + 1) for key in ("old", "new"))
 # A file is a list of these names.
 CERTIFICATES = {
     "old": OLD,
@@ -34,8 +34,8 @@ CERTIFICATES = {
     "other-identifier": replace(OLD, key="other"),
     "other-key": replace(OLD, public_key="other"),
     "no-ca": replace(OLD, declares_ca=False),
-    "leaf-of-old": Signed("leaf", "ca", signing_key="old"),
-    "leaf-of-new": Signed("leaf", "ca", signing_key="new"),
+    "leaf-of-old": CertificateIdentity("leaf", "ca", signing_key="old"),
+    "leaf-of-new": CertificateIdentity("leaf", "ca", signing_key="new"),
 }
 
 
@@ -49,13 +49,15 @@ def cas(current, folder=None, new=None):
 
 def host(name, ca, leaf="leaf-of-old", **others):
     files = {**{f"{one}.crt": ca.bundle(one) for one in CAS}, **{f"{kind}.crt": leaf for kind in CA_OF}}
-    expiring = tuple(Expiring(name, file, -1, is_ca=True) for file, text in files.items() if "expired" in text)
+    expiring = tuple(
+        ExpiringCertificate(name, file, -1, is_ca=True) for file, text in files.items() if "expired" in text
+    )
     running = HostCertificates(name, True, ca.trust_mark, files=files, expiring=expiring, starts_at_boot=True)
     return replace(running, **others)
 
 
 def plan(ca, *hosts, renew=ALL):
-    return plan_certificates(ca, hosts, Intent(renew=renew), read, NOW)
+    return plan_certificates(ca, hosts, RenewalIntent(renew=renew), read, NOW)
 
 
 EXPIRED, EXTENDED = cas("old-expired"), cas("old-extended")

@@ -14,14 +14,16 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_
     problems_of,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.renewal import SECONDS_PER_DAY, IssuedCertificate
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import Signed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import CertificateIdentity
 
 NOW = 100 * SECONDS_PER_DAY
-CA = IssuedCertificate(200 * SECONDS_PER_DAY, frozenset(), Signed("ca", "ca", "1", "1"), is_ca=True, common_name="a CA")
+CA = IssuedCertificate(
+    200 * SECONDS_PER_DAY, frozenset(), CertificateIdentity("ca", "ca", "1", "1"), is_ca=True, common_name="a CA"
+)
 LEAF = IssuedCertificate(
     150 * SECONDS_PER_DAY,
     frozenset({"n1", "10.0.0.1"}),
-    Signed("leaf", "ca", "2", "1"),
+    CertificateIdentity("leaf", "ca", "2", "1"),
     usages=frozenset({"serverAuth"}),
 )
 BOTH = replace(LEAF, usages=frozenset({"serverAuth", "clientAuth"}))
@@ -65,7 +67,7 @@ def test_valid_certificate_has_no_problems(usages):
             ),
         ),
         (
-            replace(BOTH, signed=Signed("leaf", "another", "2", "3")),
+            replace(BOTH, signed=CertificateIdentity("leaf", "another", "2", "3")),
             "was not signed by a CA in ca.crt: provide the matching CA bundle",
         ),
     ],
@@ -108,7 +110,7 @@ def test_client_certificate_must_have_no_common_name_with_authentication():
 
 @pytest.mark.parametrize("common_name", ["n7", ""])
 def test_a_bundle_holds_nothing_but_cas(common_name):
-    other = IssuedCertificate(days(5), frozenset(), Signed("n7", "ca", "7", "1"), common_name=common_name)
+    other = IssuedCertificate(days(5), frozenset(), CertificateIdentity("n7", "ca", "7", "1"), common_name=common_name)
     assert problems_of(USE, [BOTH], [CA, other], NOW) == (
         (
             f"ca.crt holds a certificate that is not a CA ({common_name or 'without a common name'}): it must hold "
@@ -123,4 +125,6 @@ def test_the_ca_that_signed_must_be_valid_and_the_others_need_not(times):
     assert problems_of(USE, [BOTH], [invalid], NOW) == (
         "ca.crt holds the CA that signed n1.crt, but that CA has expired or is not yet valid",
     )
-    assert problems_of(USE, [BOTH], [replace(invalid, signed=Signed("old", "old", "9", "9")), CA], NOW) == ()
+    assert (
+        problems_of(USE, [BOTH], [replace(invalid, signed=CertificateIdentity("old", "old", "9", "9")), CA], NOW) == ()
+    )

@@ -28,14 +28,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_
     ROTATE_CA,
     CertificatePlan,
     HostCertificates,
-    Intent,
+    RenewalIntent,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import plan_certificates
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import Expiring
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import ExpiringCertificate
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import (
     TRUST_MARK,
+    CertificateIdentity,
     Chain,
-    Signed,
     bundle_digest,
 )
 
@@ -62,7 +62,8 @@ ON_THE_WAY = {
 def read(_host: str, _file: str, text: str) -> Chain:
     pairs = [line.split("<") for line in text.splitlines() if line]
     return tuple(
-        Signed(subject, issuer, key=subject, signing_key=issuer, fingerprint=subject) for subject, issuer in pairs
+        CertificateIdentity(subject, issuer, key=subject, signing_key=issuer, fingerprint=subject)
+        for subject, issuer in pairs
     )
 
 
@@ -76,13 +77,13 @@ def host(ca: CaState, signed_by: dict[str, str] = OLD, name: str = "n1", **other
 
 
 def plan(ca: CaState, *hosts: HostCertificates, **intent: Any) -> CertificatePlan:
-    made = plan_certificates(ca, hosts, Intent(**intent), read)
+    made = plan_certificates(ca, hosts, RenewalIntent(**intent), read)
     assert isinstance(made, CertificatePlan), made
     return made
 
 
 def refusal(ca: CaState, *hosts: HostCertificates, **intent: Any) -> Refusal:
-    made = plan_certificates(ca, hosts, Intent(**intent), read)
+    made = plan_certificates(ca, hosts, RenewalIntent(**intent), read)
     assert isinstance(made, Refusal), made
     return made
 
@@ -199,7 +200,7 @@ def test_given_certificates_are_not_renewed():
 )
 def test_ca_is_lost_if_a_host_trusts_no_existing_ca(where, trusts, lost):
     found = HostCertificates("n1", files={"ca.crt": trusts} if trusts else {})
-    made = plan_certificates(private_cas(ON_THE_WAY[where]), [found], Intent(), read)
+    made = plan_certificates(private_cas(ON_THE_WAY[where]), [found], RenewalIntent(), read)
     assert isinstance(made, Refusal) == bool(lost), made
     if lost:
         assert (made.code, lost in made.message, "n1" in made.message) == ("ca_lost", True, True)
@@ -209,7 +210,7 @@ def test_ca_is_lost_if_a_host_trusts_no_existing_ca(where, trusts, lost):
 def test_refusal_names_the_location_of_a_lost_ca():
     found = HostCertificates("n1", files={"ca.crt": OLD["ca"]})
     elsewhere = {"/other": NEW["ca"], "/former": NEW["ca"] + OLD["ca"]}
-    made = plan_certificates(private_cas({}, elsewhere), [found], Intent(), read)
+    made = plan_certificates(private_cas({}, elsewhere), [found], RenewalIntent(), read)
     assert isinstance(made, Refusal)
     assert (made.code, "It is in /former." in playbook_step(made)) == ("ca_lost", True)
 
@@ -236,7 +237,7 @@ def test_no_ca_is_dropped_while_a_certificate_of_it_is_in_use():
 def test_bundles_are_in_effect_if_the_member_started_with_them(is_running, mark, is_refused):
     signing = private_cas(ON_THE_WAY["new ones sign"])
     other = host(signing, name="n2", is_running=is_running, mark=signing.trust_mark if mark == "ours" else mark)
-    made = plan_certificates(signing, [host(signing, missing=("server.crt",)), other], Intent(), read)
+    made = plan_certificates(signing, [host(signing, missing=("server.crt",)), other], RenewalIntent(), read)
     assert isinstance(made, Refusal) == is_refused, made
 
 
@@ -303,7 +304,9 @@ def test_first_certificates_have_no_renewal_reason():
 
 
 def test_expiring_certificate_warns_unless_renewed():
-    expiring = tuple(Expiring("n1", *one) for one in (("ca.crt", 9, True, "old"), ("server.crt", 9), ("peer.crt", 8)))
+    expiring = tuple(
+        ExpiringCertificate("n1", *one) for one in (("ca.crt", 9, True, "old"), ("server.crt", 9), ("peer.crt", 8))
+    )
     found = host(AT_REST, due={"server": "it expires in 9 days"}, expiring=expiring[:2])
     assert plan(AT_REST, found).warnings == (
         (
@@ -317,7 +320,7 @@ def test_expiring_certificate_warns_unless_renewed():
     )
 
 
-EXPIRING_CA = (Expiring("n1", "ca.crt", 9, True, "old"),)
+EXPIRING_CA = (ExpiringCertificate("n1", "ca.crt", 9, True, "old"),)
 
 
 @pytest.mark.parametrize(("intent", "count"), [({}, 0), ({"keep_old_ca": True}, 1), ({"pause": True}, 1)])
@@ -332,7 +335,7 @@ def test_a_given_ca_is_reported_only_if_the_new_bundle_also_expires(days, count)
 
     given = given_cas({name: text + NEW[name] for name, text in OLD.items()})
     hosts = [host(given_cas(OLD), expiring=EXPIRING_CA)]
-    assert len(plan_certificates(given, hosts, Intent(is_private=False), read_with_expiry).warnings) == count
+    assert len(plan_certificates(given, hosts, RenewalIntent(is_private=False), read_with_expiry).warnings) == count
 
 
 # Rotation

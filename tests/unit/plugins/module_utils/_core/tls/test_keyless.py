@@ -24,10 +24,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_
     DUE,
     ROTATE_CA,
     HostCertificates,
-    Intent,
+    RenewalIntent,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import plan_certificates
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import Expiring
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import ExpiringCertificate
 
 from . import test_ca_expiry as named
 
@@ -54,7 +54,7 @@ def rotating(folder, usable=CAS, old="old"):
 
 
 def plan(ca, *hosts, renew=DUE):
-    return plan_certificates(ca, hosts, Intent(renew=renew), read, named.NOW)
+    return plan_certificates(ca, hosts, RenewalIntent(renew=renew), read, named.NOW)
 
 
 @pytest.mark.parametrize(
@@ -67,7 +67,7 @@ def plan(ca, *hosts, renew=DUE):
     ],
 )
 def test_nothing_changes_and_expiry_only_warns(ca):
-    made = plan(ca, host("n1", expiring=(Expiring("n1", "peer.crt", 3),)), host("n2", "old new"))
+    made = plan(ca, host("n1", expiring=(ExpiringCertificate("n1", "peer.crt", 3),)), host("n2", "old new"))
     assert ([one.is_due for one in made.hosts], made.keyless.unsigned, len(made.warnings)) == ([False] * 2, {}, 1)
 
 
@@ -142,7 +142,9 @@ def test_members_that_trust_the_new_cas_are_renewed_in_turn():
 @pytest.mark.parametrize("signer", ["old", "new"])
 def test_a_given_certificate_of_another_ca_is_recognized(signer):
     hosts = [host("n1", "old new", given={"server.crt": f"leaf-of-{signer}"})]
-    made = plan_certificates(given_cas(dict.fromkeys(CAS, pem("old new"))), hosts, Intent(is_private=False), read)
+    made = plan_certificates(
+        given_cas(dict.fromkeys(CAS, pem("old new"))), hosts, RenewalIntent(is_private=False), read
+    )
     assert made.switches_ca == (signer == "new")
 
 

@@ -13,11 +13,16 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.renewal impo
     reason_to_renew,
     reason_to_replace,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import Signed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import CertificateIdentity
 
-CA, NEW_CA = Signed("a CA", "a CA", "key 1", "key 1"), Signed("a CA", "a CA", "key 2", "key 2")
-OTHER_CA = Signed("another CA", "another CA", "key 1", "key 1")
-ISSUED = IssuedCertificate(100 * SECONDS_PER_DAY, frozenset({"n1", "fd00::1"}), Signed("n1", "a CA", "key 3", "key 1"))
+CA, NEW_CA = (
+    CertificateIdentity("a CA", "a CA", "key 1", "key 1"),
+    CertificateIdentity("a CA", "a CA", "key 2", "key 2"),
+)
+OTHER_CA = CertificateIdentity("another CA", "another CA", "key 1", "key 1")
+ISSUED = IssuedCertificate(
+    100 * SECONDS_PER_DAY, frozenset({"n1", "fd00::1"}), CertificateIdentity("n1", "a CA", "key 3", "key 1")
+)
 
 
 def due(days=0.0, **required):
@@ -63,7 +68,7 @@ def test_a_certificate_is_renewed_when_it_lacks_a_name(names, reason):
         (CA, ""),
         (NEW_CA, "the CA that signed it has been replaced"),
         (OTHER_CA, "the CA that signed it has been replaced"),
-        (Signed("a CA", "a CA"), ""),
+        (CertificateIdentity("a CA", "a CA"), ""),
     ],
     ids=["any", "its own", "of the same name", "of another name", "without key identifiers"],
 )

@@ -7,22 +7,24 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import (
-    Signed,
+    CertificateIdentity,
     TlsFiles,
     check_mutual_trust,
     is_trusted,
 )
 
-OLD = Signed("etcd ca", "etcd ca", key="old")
-NEW = Signed("etcd ca", "etcd ca", key="new")
-BETWEEN = Signed("between", "etcd ca", key="between", signing_key="old")
+OLD = CertificateIdentity("etcd ca", "etcd ca", key="old")
+NEW = CertificateIdentity("etcd ca", "etcd ca", key="new")
+BETWEEN = CertificateIdentity("between", "etcd ca", key="between", signing_key="old")
 
 
-def leaf(ca: Signed, name: str = "leaf") -> tuple[Signed, ...]:
-    return (Signed(name, ca.subject, key=f"{name} of {ca.key}", signing_key=ca.key),)
+def leaf(ca: CertificateIdentity, name: str = "leaf") -> tuple[CertificateIdentity, ...]:
+    return (CertificateIdentity(name, ca.subject, key=f"{name} of {ca.key}", signing_key=ca.key),)
 
 
-def tls_files(name: str, signer: Signed, *trusted: Signed, is_current: bool = True) -> TlsFiles:
+def tls_files(
+    name: str, signer: CertificateIdentity, *trusted: CertificateIdentity, is_current: bool = True
+) -> TlsFiles:
     """A host whose certificates all come from one CA."""
     return TlsFiles(
         name,
@@ -48,16 +50,16 @@ def message(wanted: TlsFiles, *hosts: TlsFiles) -> str:
         ((*leaf(BETWEEN), BETWEEN), [NEW], False),
         (leaf(BETWEEN), [BETWEEN], True),
         # Without a key identifier, names are compared.
-        ((Signed("leaf", "etcd ca"),), [NEW], True),
-        ((Signed("leaf", "another"),), [OLD, NEW], False),
+        ((CertificateIdentity("leaf", "etcd ca"),), [NEW], True),
+        ((CertificateIdentity("leaf", "another"),), [OLD, NEW], False),
         # A certificate that is not issued yet is represented by its signer.
         ((OLD,), [OLD], True),
         ((NEW,), [OLD], False),
         # A leaf may have the subject of its CA, unless its key identifiers say that it signed itself.
-        ((Signed("etcd ca", "etcd ca", declares_ca=False),), [OLD], True),
-        ((Signed("etcd ca", "etcd ca", "own", "own", declares_ca=False),), [OLD], False),
+        ((CertificateIdentity("etcd ca", "etcd ca", declares_ca=False),), [OLD], True),
+        ((CertificateIdentity("etcd ca", "etcd ca", "own", "own", declares_ca=False),), [OLD], False),
         # A cyclic chain terminates.
-        ((Signed("a", "b"), Signed("b", "a"), Signed("a", "b")), [OLD], False),
+        ((CertificateIdentity("a", "b"), CertificateIdentity("b", "a"), CertificateIdentity("a", "b")), [OLD], False),
     ],
 )
 def test_a_chain_is_trusted_where_it_leads_to_a_ca(chain, trusted, verdict):
@@ -115,7 +117,7 @@ def test_member_trusts_only_issuers_in_use_until_restarted():
 
 
 def test_peer_certificates_use_the_peer_ca():
-    other = Signed("peers", "peers", key="peers")
+    other = CertificateIdentity("peers", "peers", key="peers")
     host = TlsFiles(
         "n1", {"server.crt": leaf(OLD), "peer.crt": leaf(other)}, {"ca.crt": (OLD,), "peer-ca.crt": (other,)}
     )

@@ -64,7 +64,7 @@ class ScriptedHost(ArchivingHost):
         monkeypatch.setattr(capture, "_PAUSE_SECONDS", 0)
         monkeypatch.setattr(job.Job, "limit_time", lambda *_seconds: None)
         monkeypatch.setattr(scheduled_archive, "query_commit", self._commit)
-        monkeypatch.setattr(scheduled_backup.Backup, "_take", self._take)
+        monkeypatch.setattr(scheduled_backup.Backup, "_take_snapshot", self._take)
 
     def create_cluster(self, entries):
         self.log = LogBytes()

@@ -8,7 +8,7 @@ from __future__ import annotations
 import shutil
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.target import resolve
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.target import resolve_restore_target
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 
 from tests.unit.plugins.module_utils._operations.archive.scripted_host import START, ScriptedHost
@@ -39,7 +39,7 @@ def gap_after(host, backup=None):
 
 def selected(host, seconds):
     until = utc_text(START + seconds)
-    result = resolve(until, host.collect(host.newest_backup, until))
+    result = resolve_restore_target(until, host.collect(host.newest_backup, until))
     return int(result) if isinstance(result, str) else result.code
 
 

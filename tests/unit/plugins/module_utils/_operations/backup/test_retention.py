@@ -78,7 +78,7 @@ def test_file_that_differs_from_its_record_is_kept_with_a_warning(tmp_path):
 
 def test_file_is_replaced_only_after_a_complete_write(tmp_path):
     def write(content, error=None):
-        with backups.replacement(str(tmp_path / "latest.db")) as candidate:
+        with backups.staged_replacement(str(tmp_path / "latest.db")) as candidate:
             Path(candidate).write_bytes(content)
             if error:
                 raise error

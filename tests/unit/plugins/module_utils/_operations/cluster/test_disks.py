@@ -6,7 +6,7 @@
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.disks import MAX_WATCH_SECONDS, remedy
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.disks import MAX_WATCH_SECONDS, slow_disk_remedy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import (
     CONTEXT_VARIABLE,
     MODULE,
@@ -14,9 +14,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice 
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import login_unavailable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth, EndpointMetrics
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
+from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure_result
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.disks import (
-    explained_login,
+    explain_login_refusal,
     with_slow_disks,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
@@ -62,8 +62,8 @@ def test_a_split_cluster_gets_no_entry():
 @pytest.mark.parametrize(("running", "is_cause"), [((1, 2, 3), True), ((2,), False)])
 def test_a_disk_explains_a_failed_login_only_if_a_majority_runs(running, is_cause):
     healths = tuple(EndpointHealth(client_url(number), unhealthy_reason="timeout") for number in (1, 2, 3))
-    found = explained_login(idle_cluster([3], [3], running).pool(), Refused(login_unavailable(healths), healths))
-    assert (found.refusal.next_step == remedy(client_url(2))) == is_cause
+    found = explain_login_refusal(idle_cluster([3], [3], running).pool(), Refused(login_unavailable(healths), healths))
+    assert (found.refusal.next_step == slow_disk_remedy(client_url(2))) == is_cause
     assert [disk.member_id for disk in found.stalling_disks] == [2] * is_cause
     assert found.healths == healths
 
@@ -72,5 +72,5 @@ def test_a_disk_explains_a_failed_login_only_if_a_majority_runs(running, is_caus
 def test_only_the_role_gets_the_stalling_disks_as_data(monkeypatch, context, member_ids):
     monkeypatch.setenv(CONTEXT_VARIABLE, context)
     healths = tuple(EndpointHealth(client_url(number)) for number in (1, 2, 3))
-    found = explained_login(idle_cluster([3], [3]).pool(), Refused(login_unavailable(healths), healths))
-    assert list(failure(found).get("_stalling_disks", ())) == member_ids
+    found = explain_login_refusal(idle_cluster([3], [3]).pool(), Refused(login_unavailable(healths), healths))
+    assert list(failure_result(found).get("_stalling_disks", ())) == member_ids

@@ -79,7 +79,7 @@ def test_pages_that_etcd_reuses_during_the_read_are_not_damage(commits):
     if commits == 3:
         assert key_digests.key_digests(read_at, 0, [699]) == key_digests.key_digests(stable, 0, [699])
     else:
-        with pytest.raises(key_digests.Changing):
+        with pytest.raises(key_digests.DatabaseKeepsChanging):
             key_digests.key_digests(read_at, 0, [699])
 
 

@@ -11,7 +11,10 @@ import shutil
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import WAL_NAME, new_wal
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_dir import inspect_data_dir, set_aside
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_dir import (
+    inspect_data_dir,
+    set_aside_directories,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.rejoin import Rejoin
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery import open_data
 
@@ -79,7 +82,7 @@ def test_a_linked_wal_stays_where_it_is_and_earlier_data_is_kept(tmp_path):
         directory.mkdir()
     Rejoin(str(tmp_path / "d[a]ta")).join(2, 7)
     assert (os.listdir(tmp_path / "wal"), (tmp_path / "d[a]ta/member.new").exists()) == ([WAL_NAME], False)
-    assert set_aside(str(tmp_path / "d[a]ta"), "") == list(map(str, kept))
+    assert set_aside_directories(str(tmp_path / "d[a]ta"), "") == list(map(str, kept))
 
 
 def test_open_files_that_are_deleted_or_replaced(tmp_path, monkeypatch):

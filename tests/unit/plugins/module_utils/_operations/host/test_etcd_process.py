@@ -40,7 +40,7 @@ def test_the_data_directory_is_that_of_etcd_or_unknown(tmp_path, variables, data
 def test_the_variables_of_a_script_are_not_those_of_its_etcd(tmp_path, monkeypatch, servers, expected):
     wrapper = running("start.sh", tmp_path, ETCD_DATA_DIR="/other")
     with wrapper as script, running("etcd", tmp_path, ETCD_DATA_DIR="/own") as server:
-        monkeypatch.setattr(etcd_process, "with_servers", lambda main: [main, *[server] * servers])
+        monkeypatch.setattr(etcd_process, "main_and_etcd_pids", lambda main: [main, *[server] * servers])
         assert running_settings(script).get("data-dir") == expected
 
 

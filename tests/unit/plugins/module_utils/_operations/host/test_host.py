@@ -13,11 +13,11 @@ import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import (
     CertificateSpec,
-    certificate_due,
     checksum,
-    expiring,
-    is_usable,
-    text_of,
+    expiring_in_file,
+    is_usable_key_pair,
+    read_text_if_exists,
+    why_certificate_is_due,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.programs import binary_version
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.system_facts import (
@@ -31,15 +31,15 @@ NOW = datetime.datetime(2026, 6, 1, tzinfo=datetime.timezone.utc)
 
 def test_missing_or_invalid_certificate_is_due(tmp_path):
     (tmp_path / "text").write_text("no certificate")
-    assert certificate_due(str(tmp_path / "nothing"), CertificateSpec(), time.time()) == "it does not exist"
+    assert why_certificate_is_due(str(tmp_path / "nothing"), CertificateSpec(), time.time()) == "it does not exist"
     assert (
-        certificate_due(str(tmp_path / "text"), CertificateSpec(), time.time())
+        why_certificate_is_due(str(tmp_path / "text"), CertificateSpec(), time.time())
         == "it contains no certificate in PEM format"
     )
 
 
 def due(certificate, **wanted):
-    return certificate_due(str(certificate), CertificateSpec(**wanted), NOW.timestamp())
+    return why_certificate_is_due(str(certificate), CertificateSpec(**wanted), NOW.timestamp())
 
 
 def test_certificate_is_due_after_a_ca_change(tmp_path):
@@ -79,8 +79,8 @@ def test_a_certificate_is_due_without_its_own_key(tmp_path):
 
 def test_reading_text_tolerates_invalid_utf8_and_missing_files(tmp_path):
     (tmp_path / "file").write_bytes(b"caf\xc3\xa9\n\xff")
-    assert text_of(str(tmp_path / "file")) == "café\n"
-    assert text_of(str(tmp_path / "nothing")) is None
+    assert read_text_if_exists(str(tmp_path / "file")) == "café\n"
+    assert read_text_if_exists(str(tmp_path / "nothing")) is None
 
 
 def test_checksum_matches_sha256sum(tmp_path):
@@ -148,10 +148,17 @@ def test_the_certificates_in_a_bundle_that_expire_are_found(tmp_path):
     soon = ca.issue_cert("n1", not_after=NOW + datetime.timedelta(days=5, hours=1)).cert_chain_pems[0].bytes()
     (tmp_path / "both.crt").write_bytes(soon + ca.cert_pem.bytes())
     (tmp_path / "text").write_text("no certificate")
-    found = expiring("n1", str(tmp_path / "both.crt"), 30, NOW.timestamp())
+    found = expiring_in_file("n1", str(tmp_path / "both.crt"), 30, NOW.timestamp())
     assert [(one.host, one.file, one.days, one.is_ca) for one in found] == [("n1", "both.crt", 5, False)]
-    assert [one.is_ca for one in expiring("n1", str(tmp_path / "both.crt"), 400_000, NOW.timestamp())] == [False, True]
-    assert expiring("n1", str(tmp_path / "text"), 30, 0) == expiring("n1", str(tmp_path / "nothing"), 30, 0) == []
+    assert [one.is_ca for one in expiring_in_file("n1", str(tmp_path / "both.crt"), 400_000, NOW.timestamp())] == [
+        False,
+        True,
+    ]
+    assert (
+        expiring_in_file("n1", str(tmp_path / "text"), 30, 0)
+        == expiring_in_file("n1", str(tmp_path / "nothing"), 30, 0)
+        == []
+    )
 
 
 def test_etcd_cannot_serve_with_a_certificate_that_has_expired_or_without_its_key(tmp_path):
@@ -162,7 +169,7 @@ def test_etcd_cannot_serve_with_a_certificate_that_has_expired_or_without_its_ke
     (tmp_path / "text").write_text("no certificate")
     ours = str(tmp_path / "ours.crt"), str(tmp_path / "ours.key")
     before, after = NOW.timestamp() - 1, NOW.timestamp() + 1
-    assert is_usable(*ours, before)
-    assert not is_usable(*ours, after)
+    assert is_usable_key_pair(*ours, before)
+    assert not is_usable_key_pair(*ours, after)
     for pair in (("ours.crt", "other.key"), ("nothing", "ours.key"), ("text", "ours.key"), ("ours.crt", "no")):
-        assert not is_usable(*(str(tmp_path / name) for name in pair), before)
+        assert not is_usable_key_pair(*(str(tmp_path / name) for name in pair), before)

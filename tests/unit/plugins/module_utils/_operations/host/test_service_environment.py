@@ -14,8 +14,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.etcd_process import running_settings
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service_environment import (
     marker_variables,
-    outdated,
     read_environment_file,
+    settings_needing_restart,
 )
 
 from tests.unit.plugins.module_utils._operations.host.conftest import SETTINGS
@@ -34,7 +34,9 @@ from tests.unit.plugins.module_utils._operations.host.conftest import SETTINGS
 )
 def test_process_is_outdated_if_its_environment_differs(process, wanted, names):
     assert (
-        outdated(process.pid, {name: value for name, value in {**SETTINGS, **wanted}.items() if value is not None})
+        settings_needing_restart(
+            process.pid, {name: value for name, value in {**SETTINGS, **wanted}.items() if value is not None}
+        )
         == names
     )
 
@@ -42,7 +44,7 @@ def test_process_is_outdated_if_its_environment_differs(process, wanted, names):
 def test_process_is_outdated_if_its_binary_was_replaced(process, tmp_path):
     shutil.copy(sys.executable, tmp_path / "new")
     os.replace(tmp_path / "new", tmp_path / "etcd")
-    assert outdated(process.pid, SETTINGS) == ["etcd"]
+    assert settings_needing_restart(process.pid, SETTINGS) == ["etcd"]
 
 
 def test_markers_are_read_from_the_process_environment(process):
@@ -52,7 +54,7 @@ def test_markers_are_read_from_the_process_environment(process):
 def test_exited_process_is_not_outdated():
     with subprocess.Popen(["true"]) as ended:
         ended.wait()
-    assert outdated(ended.pid, {"ETCD_NAME": "n1"}) == []
+    assert settings_needing_restart(ended.pid, {"ETCD_NAME": "n1"}) == []
     assert marker_variables(ended.pid) == {}
     assert running_settings(ended.pid) == {}
 

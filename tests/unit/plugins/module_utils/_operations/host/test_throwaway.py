@@ -8,7 +8,11 @@ import time
 from pathlib import Path
 from types import SimpleNamespace
 
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.throwaway import Throwaway, log_path, running
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.throwaway import (
+    Throwaway,
+    log_path,
+    run_throwaway,
+)
 
 
 def wait_for(child, directory, text):
@@ -17,7 +21,7 @@ def wait_for(child, directory, text):
 
 
 def test_an_unfinished_line_counts_only_after_the_exit(tmp_path):
-    with running(["sh", "-c", "echo first; printf last; exec sleep 60"], str(tmp_path), {}) as child:
+    with run_throwaway(["sh", "-c", "echo first; printf last; exec sleep 60"], str(tmp_path), {}) as child:
         wait_for(child, tmp_path, "last")
         assert child.output() == "first"
         child.process.kill()

@@ -16,14 +16,14 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import Holder, Lease, release, take
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease.lease_file import LeaseProblem, change
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease.lease_file import LeaseProblem, update_lease
 
 ME = Holder("me", "ci-7", "alice", "quorum.etcd.deploy", "Deploy", "2026-11-27 18:40:12 UTC", 1, "1", "boot", "pid:[1]")
 OTHER = replace(ME, run_id="other", boot_id="another boot")
 
 
 def taken_by(directory: Path, holder: Holder, check: bool = False) -> Lease | Refusal | None:
-    return change(str(directory), "etcd", lambda found, now: take(found, holder, 60, now), check)
+    return update_lease(str(directory), "etcd", lambda found, now: take(found, holder, 60, now), check)
 
 
 def read_lease(directory: Path) -> Lease | None:
@@ -32,7 +32,7 @@ def read_lease(directory: Path) -> Lease | None:
     def record(found: Lease | None, _now: object) -> None:
         seen.append(found)
 
-    change(str(directory), "etcd", record, check=True)
+    update_lease(str(directory), "etcd", record, check=True)
     return seen[0]
 
 
@@ -54,7 +54,7 @@ def test_directory_and_file_are_owner_only(tmp_path):
 def test_lease_is_held_until_released(tmp_path):
     taken = taken_by(tmp_path / "leases", ME)
     refused = taken_by(tmp_path / "leases", OTHER)
-    change(str(tmp_path / "leases"), "etcd", lambda found, _now: release(found, ME))
+    update_lease(str(tmp_path / "leases"), "etcd", lambda found, _now: release(found, ME))
     then = taken_by(tmp_path / "leases", OTHER)
 
     assert isinstance(taken, Lease)
@@ -66,7 +66,7 @@ def test_lease_is_held_until_released(tmp_path):
 
 def test_each_service_has_its_own_lease(tmp_path):
     taken_by(tmp_path / "leases", ME)
-    other = change(str(tmp_path / "leases"), "events", lambda found, now: take(found, OTHER, 60, now))
+    other = update_lease(str(tmp_path / "leases"), "events", lambda found, now: take(found, OTHER, 60, now))
     assert isinstance(other, Lease)
 
 
@@ -162,7 +162,7 @@ def race(
     holder = replace(ME, run_id=str(number), boot_id=str(number))
     for one in range(RACES):
         barrier.wait(30)
-        decision = change(directory, f"race-{one}", lambda found, now: take(found, holder, 60, now))
+        decision = update_lease(directory, f"race-{one}", lambda found, now: take(found, holder, 60, now))
         if isinstance(decision, Lease):
             wins.put((one, number))
 

@@ -30,7 +30,7 @@ def test_snapshot_stays_private_while_moved_across_disks(tmp_path, monkeypatch):
 
     monkeypatch.setattr(shutil, "copyfileobj", copy)
     monkeypatch.setattr(os, "rename", lambda path, _target: refuse() if path == str(source) else None)
-    data_dir_snapshot.move(str(source), str(tmp_path / "place.db"))
+    data_dir_snapshot.move_file(str(source), str(tmp_path / "place.db"))
     assert modes == [0o600]
 
 
@@ -46,9 +46,9 @@ def test_snapshot_is_moved_across_disks(tmp_path, monkeypatch):
 
     monkeypatch.setattr(os, "rename", rename)
     (tmp_path / "place.db.partial").write_bytes(b"longer leftover from a killed run")
-    data_dir_snapshot.move(str(source), str(place))
+    data_dir_snapshot.move_file(str(source), str(place))
     assert place.read_bytes() == b"all of it"
     assert place.stat().st_mode & 0o777 == 0o600
     monkeypatch.setattr(os, "rename", lambda *_paths: (_ for _ in ()).throw(PermissionError(errno.EACCES, "no")))
     with pytest.raises(PermissionError):
-        data_dir_snapshot.move(str(source), str(place))
+        data_dir_snapshot.move_file(str(source), str(place))

@@ -21,8 +21,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
     raft_index_of,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import compaction, point_in_time
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import editing
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.member_logs import describe_logs, opened
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import edit_database
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.member_logs import (
+    describe_logs,
+    open_member_data,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.replay_source import Source
 
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
@@ -69,7 +72,7 @@ def replay(tmp_path, program="etcd", suffix=""):
     before = files_in(tmp_path / "data")
     code = None
     try:
-        with opened(str(tmp_path / "data"), "", suffix) as paths:
+        with open_member_data(str(tmp_path / "data"), "", suffix) as paths:
             point_in_time.replay_backup(str(path), point_in_time.Request(Source(paths), 3, program))
     except Refused as refused:
         code = refused.refusal.code
@@ -84,7 +87,7 @@ def compacted(monkeypatch):
     revisions = []
 
     def apply_log(_program, _directory, data_dir, _last_index, _seconds):
-        with editing(database_path(data_dir)) as transaction:
+        with edit_database(database_path(data_dir)) as transaction:
             transaction.append(b"key", *put_record(4, value=b"c"))
 
     monkeypatch.setattr(point_in_time, "apply_log", apply_log)

@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Consent, SurvivingData
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import recovery
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.recovery import decide
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.recovery import observe_and_plan_recovery
 
 from tests.unit.plugins.module_utils._core import clusters
 from tests.unit.plugins.module_utils._core.backup.test_recovery import blank, left
@@ -25,7 +25,7 @@ SURVIVOR, LOST = left("m1"), blank("m2")
 
 def refused(cluster: ScriptedCluster, *hosts: SurvivingData, survivor: str = "") -> Refused:
     with cluster.pool() as pool, pytest.raises(Refused) as found:
-        decide(pool, hosts, ("m3",), Consent(survivor), cluster.clock)
+        observe_and_plan_recovery(pool, hosts, ("m3",), Consent(survivor), cluster.clock)
     return found.value
 
 
@@ -42,7 +42,7 @@ def test_unreachable_cluster_is_planned_without_waiting():
     assert "m3" in found.text
     assert cluster.clock.pauses == []
     with cluster.pool() as pool:
-        plan, text = decide(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
+        plan, text = observe_and_plan_recovery(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
     assert (plan.action, plan.survivor) == ("recover", SURVIVOR)
     assert "m1 has the most recent log" in text
 
@@ -55,11 +55,11 @@ def test_surviving_learner_does_not_block_recovery():
     pool = cluster.pool()
     with pool:
         pool.given = ("http://10.0.0.2:2379",)
-        plan, _text = decide(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
+        plan, _text = observe_and_plan_recovery(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
         assert plan.action == "recover"
         cluster.leader = 9
         with pytest.raises(EtcdError, match="only learners respond"):
-            decide(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
+            observe_and_plan_recovery(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
 
 
 def test_member_with_a_tls_error_counts_as_running(monkeypatch):
@@ -78,7 +78,7 @@ def test_member_with_a_tls_error_counts_as_running(monkeypatch):
     with cluster.pool() as pool:
         pool.given = ("http://10.0.0.1:2379", "http://10.0.0.2:2379")
         with pytest.raises(EtcdError):
-            decide(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
+            observe_and_plan_recovery(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
 
 
 def test_cluster_with_quorum_is_refused():
@@ -132,7 +132,7 @@ def test_error_that_may_hide_a_running_cluster_is_raised(monkeypatch, raised, is
         assert refused(cluster, SURVIVOR, LOST).refusal.code == "recovery_unconfirmed"
     else:
         with cluster.pool() as pool, pytest.raises(EtcdError) as found:
-            decide(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
+            observe_and_plan_recovery(pool, (SURVIVOR, LOST), (), Consent("m1"), cluster.clock)
         assert found.value is raised
 
 

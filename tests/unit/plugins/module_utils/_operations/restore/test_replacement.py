@@ -18,7 +18,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstra
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_dir import inspect_data_dir, set_aside
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_dir import (
+    inspect_data_dir,
+    set_aside_directories,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import paths, restore, swap, writer
 
 from tests.support.trees import locked, read_tree, write_tree
@@ -53,7 +56,7 @@ def identity_in(layout):
 
 
 def kept_contents(layout):
-    directories = set_aside(layout.data_dir, layout.wal_dir)
+    directories = set_aside_directories(layout.data_dir, layout.wal_dir)
     return {content for directory in directories for content in read_tree(Path(directory)).values()}
 
 
@@ -68,7 +71,7 @@ def test_old_data_is_set_aside_and_a_repeated_restore_changes_nothing(tmp_path, 
     request = over_old_data(tmp_path, wal)
     result = restore.restore(request)
     assert identity_in(request.layout) == request.member.identity
-    assert list(result.kept) == set_aside(request.layout.data_dir, request.layout.wal_dir)
+    assert list(result.kept) == set_aside_directories(request.layout.data_dir, request.layout.wal_dir)
     assert kept_contents(request.layout) == {b"old", OLD_WAL}
     restored = read_tree(tmp_path)
     with locked(request.layout.database):
@@ -93,7 +96,7 @@ def transaction(path):
     with open(path, "r+b") as file:
         database = writer.Transaction(lambda position, size: os.pread(file.fileno(), size, position))
         yield database
-        for piece in database.pieces():
+        for piece in database.file_writes():
             os.pwrite(file.fileno(), piece.content, piece.position)
 
 

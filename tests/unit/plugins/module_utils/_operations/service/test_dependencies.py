@@ -4,7 +4,7 @@
 """Which reload commands would start a stopped etcd."""
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.dependencies import sparing_etcd
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.dependencies import without_starting_etcd
 
 
 @pytest.mark.parametrize(
@@ -30,4 +30,8 @@ def test_requirements_are_ignored_only_if_one_is_a_stopped_etcd(command, differe
         return 0, "\n\n".join(units[name] for name in argv[argv.index("--") + 1 :]), ""
 
     program, *rest = command.split()
-    assert sparing_etcd(run, [program, *rest]) == [program, *["--job-mode=ignore-requirements"] * is_changed, *rest]
+    assert without_starting_etcd(run, [program, *rest]) == [
+        program,
+        *["--job-mode=ignore-requirements"] * is_changed,
+        *rest,
+    ]

@@ -14,7 +14,7 @@ import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_directory import CaDirectory
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls import ca_directory, ca_key
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls.ca_directory import (
-    access_to,
+    access_for_new_files,
     observe_ca_directory,
 )
 from cryptography.hazmat.primitives import serialization
@@ -86,7 +86,7 @@ def test_unreadable_key_is_reported(ca_dir, monkeypatch):
     def text_of(path):
         raise PermissionError(13, "Permission denied", path)
 
-    monkeypatch.setattr(ca_directory, "text_of", text_of)
+    monkeypatch.setattr(ca_directory, "read_text_if_exists", text_of)
     found = observed(ca_dir).keys["ca"]
     assert (found.protection, found.problem.partition(". ")[0]) == ("unreadable", f"{ca_dir}/ca.key cannot be read")
 
@@ -132,7 +132,7 @@ def test_new_files_inherit_group_access(tmp_path, mode, directory, key, shared):
     if mode is not None:
         ca_dir.mkdir()
         ca_dir.chmod(mode)
-    access = access_to(str(ca_dir))
+    access = access_for_new_files(str(ca_dir))
     assert (access["directory"], access["key"]) == (directory, key)
     assert access["group"] == (str(ca_dir.stat().st_gid) if shared else None)
 

@@ -123,7 +123,7 @@ def test_rotation_deletes_only_unfinished_cas_and_creates_new_ones_beside_the_ol
 
 def test_rotation_without_keys_first_saves_the_cas_that_the_hosts_trust():
     run = with_shared_ca(cluster(), exists=False)
-    run.certificates["keyless"] = {**dict.fromkeys(ca.signing.Keyless._fields), "common_cas": {"ca": "OLD"}}
+    run.certificates["keyless"] = {**dict.fromkeys(ca.signing.KeylessState._fields), "common_cas": {"ca": "OLD"}}
     step = record("ca.prepare_new", run.context("h2"))
     assert step.calls[0].args == {**NEW_DIRECTORY, "certificates": {"/ca/ca.crt": "OLD"}}
 

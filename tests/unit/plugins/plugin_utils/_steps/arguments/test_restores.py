@@ -6,7 +6,7 @@
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import BUMP
 
-from tests.support.module_results import default, output, refused
+from tests.support.module_results import default_result, output, refused
 from tests.unit.plugins.module_utils._core.role.instances import POD
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
@@ -25,7 +25,7 @@ from tests.unit.plugins.plugin_utils._steps.states import restoring
 COPY = "/h2/data/restore.snapshot"
 ROOM = output("Avail\n999999999")
 STAGED = {
-    **default("etcd_snapshot_restore", {"state": "staged"}),
+    **default_result("etcd_snapshot_restore", {"state": "staged"}),
     "was_in_place": False,
     "cluster_id": "c2",
     "member": {"id": "b2"},

@@ -5,7 +5,7 @@
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
 
-from tests.support.module_results import default, output
+from tests.support.module_results import default_result, output
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, move
 from tests.unit.plugins.plugin_utils._steps.states import renewing, restoring, with_backup, with_logs
 from tests.unit.plugins.plugin_utils._steps.variables.receiver import Receiver, file, module, result
@@ -43,7 +43,7 @@ def _backup_on_h1(run):
 
 def _data_read(run):
     for host in HOSTS:
-        run.of[host]["data_dir"] = default("etcd_data_dir_info", {})
+        run.of[host]["data_dir"] = default_result("etcd_data_dir_info", {})
 
 
 def _two_networks(run):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients import client_checks, clients
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients.endpoints import client_endpoints
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import plan_scope
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import check_plan_scope
 
 from tests.unit.plugins.module_utils._core.role.clients.test_clients import (
     ACCEPT,
@@ -57,7 +57,7 @@ def preflight(run):
 
 
 def verified(run, **private):
-    return codes(client_checks.connected_clients(run.context(**private)))
+    return codes(client_checks.check_clients_keep_endpoint(run.context(**private)))
 
 
 def handed_over(run):
@@ -145,14 +145,14 @@ def test_remove_during_a_migration_leaves_plaintext_open():
 
 @pytest.mark.parametrize(("entry_point", "refused"), [("upgrade", ACCEPT), ("restart", [])])
 def test_an_upgrade_does_not_close_plaintext(entry_point, refused):
-    assert codes(plan_scope(closing_http(entry_point=entry_point, upgrade_to="3.7.3").context())) == refused
+    assert codes(check_plan_scope(closing_http(entry_point=entry_point, upgrade_to="3.7.3").context())) == refused
 
 
 @pytest.mark.parametrize(("kind", "refused"), [("kube_apiserver", ACCEPT), ("generic", ACCEPT), ("patroni", [])])
 def test_a_rotation_waits_for_a_process_that_is_older_than_the_new_ca(kind, refused):
     run = with_clients("rotate_certificates", running(HTTPS, kind, has_old_ca=True), rotate_ca=True)
     run.ca["stage"] = "new_ca_trusted"
-    assert codes(client_checks.reachable_clients(run.context())) == refused
+    assert codes(client_checks.check_clients_ready_for_rotation(run.context())) == refused
 
 
 @pytest.mark.parametrize(

@@ -193,26 +193,26 @@ def test_a_given_bundle_keeps_the_ca_of_every_client(accept, refused):
 def test_an_unreachable_client_stops_a_rotation(stage, state, refused):
     run = with_clients("rotate_certificates", state, rotate_ca=True)
     run.ca["stage"] = stage
-    assert codes(client_checks.reachable_clients(run.context())) == refused
+    assert codes(client_checks.check_clients_ready_for_rotation(run.context())) == refused
     assert ("cp1" in rotation_text(run.context())) is (state is UNREACHABLE)
 
 
 @pytest.mark.parametrize(("entry_point", "stops"), [("main", True), ("check", False)])
 def test_a_failed_inspection_stops_a_change(entry_point, stops):
-    failure = client_checks.inspected_clients(with_clients(entry_point, UNREACHABLE, {"msg": "no"}).context())
+    failure = client_checks.inspection_failure(with_clients(entry_point, UNREACHABLE, {"msg": "no"}).context())
     found = failure and (failure.code, "cp1" in failure.message, "cp2" in failure.message)
     assert found == (("client_failed", False, True) if stops else None)
 
 
 def test_no_client_has_failed_if_the_update_did_not_run():
-    assert client_checks.updated_clients(with_clients("main", DUE).context()) is None
+    assert client_checks.update_failure(with_clients("main", DUE).context()) is None
 
 
 @pytest.mark.parametrize("result", [UNREACHABLE, {"msg": "reload failed"}])
 def test_a_host_that_is_lost_or_fails_during_its_update_stops_the_run(result):
     results = [CURRENT, result, {"skipped": True}]
     context = with_clients("main", DUE, DUE, DUE).context(client_results={"results": results})
-    failure = client_checks.updated_clients(context)
+    failure = client_checks.update_failure(context)
     assert (failure.code, "cp2" in failure.message, "cp3" in failure.message) == ("client_failed", True, False)
 
 

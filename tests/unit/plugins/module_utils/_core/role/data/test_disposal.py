@@ -12,14 +12,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.dispos
     REPLICA,
     SET_ASIDE,
     WAIVED,
-    Live,
+    LiveCluster,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.outcomes import notes
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.outcomes import summary_notes
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.versions import may_have_v2_keys
 
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move
 
-LIVE = Live("c1", frozenset({"a1", "a2", "a3"}), 100)
+LIVE = LiveCluster("c1", frozenset({"a1", "a2", "a3"}), 100)
 BUMP = 1000
 
 
@@ -30,7 +30,7 @@ def data(**fields):
 
 
 def decide(run, *found, live=LIVE):
-    return disposal.decide(run.context(), dict(zip(HOSTS, found, strict=False)), live, "T", "new")
+    return disposal.decide_disposal(run.context(), dict(zip(HOSTS, found, strict=False)), live, "T", "new")
 
 
 def uninstalling(*markers, responds=False, **options):
@@ -147,12 +147,12 @@ def test_restore_takes_its_backup_or_warns(is_promised, live, takes_backup, warn
 
 def test_only_a_restore_continues_without_the_backup_of_a_damaged_cluster():
     run = Run("restore", restore_from="/old.db")
-    assert disposal.may_continue(run.context(), False, "snapshot_damaged")
-    assert not disposal.may_continue(run.context(), False, "path_unusable")
-    assert not disposal.may_continue(Run("uninstall").context(), False, "snapshot_damaged")
+    assert disposal.may_continue_after_failed_backup(run.context(), False, "snapshot_damaged")
+    assert not disposal.may_continue_after_failed_backup(run.context(), False, "path_unusable")
+    assert not disposal.may_continue_after_failed_backup(Run("uninstall").context(), False, "snapshot_damaged")
     run.plan.update(restore=["n1"], disposal=decide(run, data()))
     state = run.context(restored={"cluster_id": "new", "snapshot_revision": 1, "kept": []})
-    assert any("/var/lib/etcd/data on h1" in text for _kind, text in notes(state))
+    assert any("/var/lib/etcd/data on h1" in text for _kind, text in summary_notes(state))
 
 
 @pytest.mark.parametrize("operation", ["restore", "recover", "uninstall", "replace"])
@@ -164,7 +164,7 @@ def test_only_a_restore_continues_without_the_backup_of_a_damaged_cluster():
 def test_losing_v2_keys_needs_consent(operation, keys, serves_v2, has_keys, accept):
     run = Run(operation, accept=accept, settings={"enable-v2": serves_v2})
     planned, is_lost = decide(run, data(v2_keys=keys)), has_keys and operation != "replace"
-    assert [one.code for one in disposal.check_consent(run.context(), planned)] == ["v2_keys"] * (
+    assert [one.code for one in disposal.check_v2_key_loss(run.context(), planned)] == ["v2_keys"] * (
         is_lost and not accept
     )
     assert len(list(disposal.warnings(run.context(), planned))) == is_lost

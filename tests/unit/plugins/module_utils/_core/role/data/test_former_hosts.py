@@ -5,7 +5,7 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import former_hosts
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.outcomes import notes
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.outcomes import summary_notes
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.group import query_host
 
 from tests.unit.plugins.module_utils._core.role.data.test_disposal import data
@@ -68,7 +68,7 @@ def test_a_limit_excludes_hosts_outside_the_group():
 )
 def test_only_the_removed_members_host_is_cleaned(host, flags, cluster_id, member_id, expected):
     own, found = instance(flags={**FLAGS, **flags}), data(cluster_id=cluster_id, member_id=member_id)
-    assert former_hosts.has_left(leaving("replace", "n4").context(), host, own, found) == expected
+    assert former_hosts.belongs_to_removed_member(leaving("replace", "n4").context(), host, own, found) == expected
 
 
 @pytest.mark.parametrize(
@@ -101,7 +101,7 @@ def test_only_the_roles_timers_are_removed():
 )
 def test_remaining_secrets_are_reported(retired, word):
     state = leaving("remove", "n4").context(retired=retired, removal={"changed": True, "members": []})
-    assert any(word in text for _kind, text in notes(state))
+    assert any(word in text for _kind, text in summary_notes(state))
 
 
 @pytest.mark.parametrize(

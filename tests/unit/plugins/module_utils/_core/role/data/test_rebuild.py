@@ -8,14 +8,14 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.selection import (
     host_facts,
-    operates,
     select_instance,
+    stays_foreign,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import history
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import extended_history
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import pending
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import (
+    check_plan_scope,
     cluster_preflight,
-    plan_scope,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.requests import planned_hosts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
@@ -57,16 +57,16 @@ def test_the_default_member_of_a_package_marks_a_new_host_unless_there_is_anothe
     def selected(*instances):
         return select_instance(instances, {"service": "etcd"}, (), "replace")
 
-    assert (selected(packaged()), operates(packaged(), "replace")) == (packaged(), False)
-    assert (selected(packaged(), instance("kv")), operates(instance("kv"), "replace")) == (instance("kv"), True)
-    assert operates(packaged(), "restart")
+    assert (selected(packaged()), stays_foreign(packaged(), "replace")) == (packaged(), False)
+    assert (selected(packaged(), instance("kv")), stays_foreign(instance("kv"), "replace")) == (instance("kv"), True)
+    assert stays_foreign(packaged(), "restart")
 
 
 def test_the_member_is_fenced_before_its_removal_and_keeps_its_data_until_it_joins():
     run = foreign()
     run.moves(*REBUILD)
     assert [step["file"] for step in moves(run.context())] == ["fence", "stop", "remove", "join", "promote"]
-    assert list(plan_scope(run.context())) == []
+    assert list(check_plan_scope(run.context())) == []
 
 
 def test_the_unit_of_another_tool_shows_an_adoption_that_the_host_was_a_member():
@@ -106,22 +106,22 @@ def test_a_group_that_another_tool_manages_in_part(is_adopted, playbook):
 def test_no_cluster_is_created_and_no_member_is_moved():
     run = foreign()
     run.moves(*REBUILD, move("update_peer_urls", 3))
-    assert len(list(plan_scope(run.context()))) == 1
+    assert len(list(check_plan_scope(run.context()))) == 1
     run.moves(move("bootstrap", 2))
     run.plan["bootstrap"] = ["n2"]
-    assert codes(plan_scope(run.context())) == ["data_lost"]
+    assert codes(check_plan_scope(run.context())) == ["data_lost"]
 
 
 def test_several_members_of_the_group_may_be_rebuilt_together():
     run = Run("replace", member="n2")
     run.moves(move("remove", 3), *REBUILD, move("start", 3), move("promote", 3))
-    assert list(plan_scope(run.context())) == []
+    assert list(check_plan_scope(run.context())) == []
 
 
 def test_the_summary_names_a_disabled_unit_and_earlier_data():
     run = foreign()
     run.moves(*REBUILD)
-    run.shared.update(history=history(run.context()))
+    run.shared.update(history=extended_history(run.context()))
     assert summarized(run.context())["next_steps"] == []
     run.observed("h2")["service"]["enabled"] = False
     run.observed("h2")["set_aside"] = run.observed("h3")["set_aside"] = [KEPT]

@@ -46,7 +46,7 @@ def test_password_is_replaced_only_if_it_differs(match, may_reset, expected):
 
 def test_accepting_its_code_overrides_no_password_refusal():
     wrong = restoration.replaces_password(restoring("neither").context())
-    for refusal in (wrong, restore_password.cannot_hash(), restore_password.restored_with_another("/data")):
+    for refusal in (wrong, restore_password.cannot_hash(), restore_password.restored_with_other_password("/data")):
         assert (refusal.code, refusal.is_accepted([refusal.code])) == ("root_password_unknown", False)
 
 
@@ -99,7 +99,8 @@ def test_summary_reports_a_replaced_password():
     restored = {"cluster_id": "new", "authentication": True, "root_password_replaced": True}
     context = restoring().context(restored=restored, history={"reported": [], "applied": [["restore", "n1"]]})
     assert any(
-        kind == outcomes.CHANGE and "etcd_cluster_root_password" in text for kind, text in outcomes.notes(context)
+        kind == outcomes.CHANGE and "etcd_cluster_root_password" in text
+        for kind, text in outcomes.summary_notes(context)
     )
 
 

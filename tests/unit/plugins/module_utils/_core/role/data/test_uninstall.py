@@ -73,7 +73,7 @@ def test_no_directory_with_other_content_and_no_certificate_of_the_host_is_delet
     paths = {
         *uninstall.file_removal(context)["paths"],
         *uninstall.data_removal(context)["paths"],
-        *uninstall.binaries(context),
+        *uninstall.binaries_to_delete(context),
     }
     assert {f"{DATA}/member", "/usr/bin/etcdutl", "/etc/systemd/system/etcd.service"} <= paths
     assert not {DATA, "/etc/etcd", "/etc/etcd/pki", "/etc/etcd/pki/server.crt", "/usr/bin"} & paths

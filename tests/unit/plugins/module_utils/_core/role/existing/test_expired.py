@@ -67,7 +67,7 @@ def test_a_required_file_that_cannot_be_signed_is_refused(run):
     "run", [adopting({**LEAF, "required": False}, cas=cas(key="")), adopting(LEAF, variables={"certificates": "given"})]
 )
 def test_a_file_that_the_run_can_do_without_does_not_stop_it(run):
-    assert (refusals(run), expired.is_cut_off(run.context())) == (set(), False)
+    assert (refusals(run), expired.must_renew_before_plan(run.context())) == (set(), False)
 
 
 @pytest.mark.parametrize(
@@ -82,14 +82,14 @@ def test_a_file_that_the_run_can_do_without_does_not_stop_it(run):
 def test_only_members_with_an_expired_ca_and_their_data_restart_together(run, names):
     run.host("h2")["data_dir"]["state"] = "empty"
     run.of["h3"]["options"]["detached"] = ["/var/lib/etcd/member/snap/db"]
-    assert (expired.is_cut_off(run.context()), expired.restarted(run.context())) == (True, names)
+    assert (expired.must_renew_before_plan(run.context()), expired.members_to_restart(run.context())) == (True, names)
 
 
 def test_the_plan_and_the_summary_name_the_files():
     run = adopting(LEAF, CA)
     assert expired.plan_text(run.context(), {"LEAF", "CA"}).count(f"{LEAF['path']} on h1, h2, h3") == 1
     result = {"renewals": {}, "is_due": True, "notes": expired.client_notes(run.context(), {"CA"})}
-    assert CA["path"] in str(list(outcomes.notes(run.context(expired=result))))
+    assert CA["path"] in str(list(outcomes.summary_notes(run.context(expired=result))))
 
 
 def test_an_adoption_needs_a_client_certificate():

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import 
     requests,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.certificates import (
-    handshakes,
+    handshake_checks,
     required_certificates,
 )
 
@@ -90,10 +90,10 @@ def test_the_password_stays_on_the_host_unless_it_is_given():
 
 def test_a_missing_client_certificate_matters_where_it_is_needed():
     run = Run("restart").discover(instance()).discover(instance(**NO_CLIENT), "h1")
-    assert (group.query_host(run.context()), list(cluster_checks.reachable_hosts(run.context()))) == ("h2", [])
+    assert (group.query_host(run.context()), list(cluster_checks.check_reachable_hosts(run.context()))) == ("h2", [])
     assert [len(list(host_prerequisites.host_preflight(run.context(host), list))) for host in HOSTS] == [1, 0, 0]
-    assert [one["certificate"] for one in handshakes(run.context())] == ["/ssl/member.cert"]
-    assert list(cluster_checks.reachable_hosts(run.discover(instance(**NO_CLIENT)).context()))
+    assert [one["certificate"] for one in handshake_checks(run.context())] == ["/ssl/member.cert"]
+    assert list(cluster_checks.check_reachable_hosts(run.discover(instance(**NO_CLIENT)).context()))
 
 
 def test_a_member_needs_its_binary_and_valid_certificates():
@@ -111,9 +111,9 @@ def test_a_partly_adopted_group_is_not_restarted():
 def test_stopped_members_are_started_but_none_joins(entry_point):
     run = Run(entry_point).discover(instance())
     run.plan.update(plan=[move("start", 1), move("restart", 2)], sequence=[move("restart", 2)])
-    assert list(cluster_checks.plan_scope(run.context())) == []
+    assert list(cluster_checks.check_plan_scope(run.context())) == []
     run.moves(move("start", 1), move("promote", 1))
-    assert len(list(cluster_checks.plan_scope(run.context()))) == 1
+    assert len(list(cluster_checks.check_plan_scope(run.context()))) == 1
 
 
 def test_a_restart_lists_what_was_edited_since_the_last_start():
@@ -143,9 +143,9 @@ def test_a_removal_says_where_the_manifest_is(found, names_manifest):
 def test_no_cluster_is_created_beside_other_data(accept, expected):
     run = Run(accept=accept)
     run.plan["bootstrap"] = ["n1", "n2", "n3"]
-    assert list(cluster_checks.plan_scope(run.context())) == []
+    assert list(cluster_checks.check_plan_scope(run.context())) == []
     run.of["h2"]["options"]["other_data"] = ["/var/lib/etcd"]
-    assert codes(cluster_checks.plan_scope(run.context())) == expected
+    assert codes(cluster_checks.check_plan_scope(run.context())) == expected
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import copy
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing import neighbors
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import plan_scope
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import check_plan_scope
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.requests import planned_hosts
 
 from tests.support.accepted_codes import all_codes_but
@@ -33,7 +33,7 @@ def planned(entry_point, *others, **options):
 
 def outcome(run):
     """The refusals, and the number of lines about the host in the plan."""
-    return [one.code for one in plan_scope(run.context())], len(planned_hosts(run.context())[0]["notes"])
+    return [one.code for one in check_plan_scope(run.context())], len(planned_hosts(run.context())[0]["notes"])
 
 
 @pytest.mark.parametrize("fields", [{}, {"running": False}, {"managed": True}, {"binary_paths": []}])
@@ -43,7 +43,7 @@ def test_a_shared_binary_is_replaced_only_with_consent(entry_point, source, fiel
     run = planned(entry_point, other(**fields), install_from=source)
     assert outcome(run) == ([CODE], 1)
     assert outcome(planned(entry_point, other(**fields), install_from=source, accept=[CODE])) == ([], 1)
-    arguments = arguments_in(playbook_step(next(plan_scope(run.context()))), entry_point)[1::2]
+    arguments = arguments_in(playbook_step(next(check_plan_scope(run.context()))), entry_point)[1::2]
     advised = dict(one.removeprefix("etcd_cluster_").split("=") for one in arguments)
     moved = planned(entry_point, other(**fields), **{"install_from": source, **advised})
     moved.observed()["version"] = None

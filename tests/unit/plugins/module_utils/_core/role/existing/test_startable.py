@@ -5,10 +5,10 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.disks import disk_findings
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.startable import check_hidden_unit
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.startable import check_masked_takeover
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import (
+    check_plan_scope,
     cluster_preflight,
-    plan_scope,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.host_prerequisites import host_preflight
 
@@ -61,7 +61,7 @@ def test_only_stopping_a_member_with_a_full_disk_is_refused(kind, stopped, free,
     run = Run(accept=accept)
     run.plan[kind] = [stopped]
     run.observed("h2")["disks"] = [{**DISK, "free": free}]
-    assert [one.code for one in plan_scope(run.context())] == codes
+    assert [one.code for one in check_plan_scope(run.context())] == codes
 
 
 @pytest.mark.parametrize("code", ["disk_full", "disk_read_only"])
@@ -70,7 +70,7 @@ def test_each_disk_problem_needs_its_own_consent(code):
     run.plan["restart"] = ["n1", "n2"]
     run.observed("h1")["disks"] = [{**DISK, "free": 0}]
     run.observed("h2")["disks"] = [{**DISK, "read_only": True}]
-    assert [refusal.code for refusal in plan_scope(run.context())] == [code]
+    assert [refusal.code for refusal in check_plan_scope(run.context())] == [code]
 
 
 @pytest.mark.parametrize(
@@ -103,4 +103,4 @@ def test_a_running_member_without_a_unit_file_needs_a_deployment(entry_point, pr
     [("adopt", "etcd", True), ("adopt", "kv", False), ("status", "etcd", False)],
 )
 def test_a_masked_unit_is_not_taken_over(entry_point, masked, is_refused):
-    assert bool(check_hidden_unit(Run(entry_point).context().options, {"masked": [masked]})) == is_refused
+    assert bool(check_masked_takeover(Run(entry_point).context().options, {"masked": [masked]})) == is_refused

@@ -97,7 +97,7 @@ def test_adoption_updates_the_peer_url_of_a_single_member_or_on_request(size, ex
     run = Run("adopt").discover(instance(), **explicit)
     run.plan["members"] = [member(number) for number in range(size)]
     run.moves(move("restart", 1), move("update_peer_urls", 1))
-    assert len(list(cluster_checks.plan_scope(run.context()))) == problems
+    assert len(list(cluster_checks.check_plan_scope(run.context()))) == problems
 
 
 @pytest.mark.parametrize(

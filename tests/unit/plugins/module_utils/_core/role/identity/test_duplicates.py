@@ -8,7 +8,7 @@ from __future__ import annotations
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.identity import host_problems
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.identity_report import identity_findings
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import observation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import build_observation
 
 from ..runs import HOSTS, Run
 
@@ -45,6 +45,6 @@ def test_a_cluster_that_grew_from_the_defaults_gets_the_next_step_for_a_copy():
 
 def test_the_status_includes_what_the_hosts_show():
     context = running(DEFAULT, DEFAULT, DEFAULT).context()
-    seen = observation(context, STATUS, context.reachable, identity_findings(context, STATUS))
+    seen = build_observation(context, STATUS, context.reachable, identity_findings(context, STATUS))
     assert (seen.cluster["healthy"], [one.code for one in diagnose(seen).findings]) == (False, ["split_brain", "lag"])
     assert identity_findings(Run().context(), STATUS) == []

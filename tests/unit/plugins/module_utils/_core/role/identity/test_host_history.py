@@ -7,7 +7,10 @@ import itertools
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.host_history import due_record
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import changes, history
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import (
+    change_sentences,
+    extended_history,
+)
 
 from tests.support.accepted_codes import all_codes_but
 
@@ -114,7 +117,7 @@ def test_the_data_of_an_uninstalled_cluster_keeps_its_name():
 def test_a_run_that_only_writes_the_record_reports_a_change():
     run = Run()
     run.of["h2"]["checked"]["differences"] = [{"kind": "history"}]
-    (change,) = changes(run.context(history=history(run.context())))
+    (change,) = change_sentences(run.context(history=extended_history(run.context())))
     assert "n2" in change
 
 

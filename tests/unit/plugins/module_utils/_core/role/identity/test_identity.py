@@ -7,7 +7,7 @@ import itertools
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import FOREIGN, PLAYBOOK, wording
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.host_history import identification
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.host_history import identify_group
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.identity_report import (
     clusters_text,
     identity_findings,
@@ -104,7 +104,7 @@ def current(run):
     found = set()
     for order in itertools.permutations(HOSTS):
         run.variables["groups"]["etcd"] = order
-        found.add(getattr(identification(run.context()).current, "cluster_id", None))
+        found.add(getattr(identify_group(run.context()).current, "cluster_id", None))
     (only,) = found
     return only
 

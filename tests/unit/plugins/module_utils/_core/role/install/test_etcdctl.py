@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.etcdctl import due_script, script_text
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import history
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import extended_history
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery.scripts import find_script
 
 from ..runs import SCRIPT, Run, move, summarized
@@ -41,7 +41,7 @@ def test_only_a_deployment_installs_it(entry_point, due):
 def test_the_summary_has_the_command_once_or_the_reason_why_there_is_none():
     def summary(run):
         run.moves(move("restart", 1))
-        return summarized(run.context(history=history(run.context())))
+        return summarized(run.context(history=extended_history(run.context())))
 
     run = Run()
     assert summary(run)["etcdctl"] == []

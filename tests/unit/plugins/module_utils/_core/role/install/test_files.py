@@ -73,9 +73,11 @@ def test_staged_certificates_are_tested_before_live_ones():
 
 def test_check_makes_no_handshake_with_or_from_an_unhealthy_member():
     status = {"members": [member(1), member(2, healthy=False)]}
-    assert len(certificates.handshakes(Run().context())[1]["accepted_by"]) == 3
-    assert certificates.handshakes(Run("check").context(status=status))[1]["accepted_by"] == member(1)["peer_urls"]
-    assert certificates.handshakes(Run("check").context("h2", status=status)) == []
+    assert len(certificates.handshake_checks(Run().context())[1]["accepted_by"]) == 3
+    assert (
+        certificates.handshake_checks(Run("check").context(status=status))[1]["accepted_by"] == member(1)["peer_urls"]
+    )
+    assert certificates.handshake_checks(Run("check").context("h2", status=status)) == []
 
 
 @pytest.mark.parametrize("sources", [ISSUED, GIVEN], ids=["issued", "given"])

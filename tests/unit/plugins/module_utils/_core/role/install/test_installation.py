@@ -58,19 +58,19 @@ def test_packages_that_the_user_names_are_tried_anywhere_and_held_by_their_bare_
 def test_each_architecture_is_downloaded_once():
     run = Run(**RELEASE)
     run.of["h2"]["options"]["system"] = {**DEBIAN, "architecture": "aarch64"}
-    assert [one["architecture"] for one in installation.releases(run.context())] == ["amd64", "arm64"]
-    found = installation.releases(run.context())
+    assert [one["architecture"] for one in installation.release_downloads(run.context())] == ["amd64", "arm64"]
+    found = installation.release_downloads(run.context())
     downloads = {"archives": [{"path": one["architecture"], "checksum": "sha256:0", "release": one} for one in found]}
-    paths = [installation.archive(run.context(host, downloads=downloads))["path"] for host in run.of]
+    paths = [installation.host_archive(run.context(host, downloads=downloads))["path"] for host in run.of]
     assert paths == ["amd64", "arm64", "amd64"]
     run.of["h2"] = {}
-    assert len(installation.releases(run.context())) == 1
+    assert len(installation.release_downloads(run.context())) == 1
 
 
 def test_an_architecture_without_a_release_needs_an_archive():
     run = Run(**RELEASE, system={**DEBIAN, "architecture": "riscv64"})
     run.make_new()
-    assert installation.releases(run.context()) == []
+    assert installation.release_downloads(run.context()) == []
     assert [one.code for one in installation.check_source(run.context())] == ["binary_unavailable"]
 
 
@@ -87,7 +87,7 @@ def test_only_the_unit_of_the_role_gives_the_current_directory():
 
 def test_a_given_archive_is_used_instead_of_the_mirror():
     context = Run(**RELEASE, archive="/own.tar.gz").context()
-    assert (installation.releases(context), installation.archive(context)["path"]) == ([], "/own.tar.gz")
+    assert (installation.release_downloads(context), installation.host_archive(context)["path"]) == ([], "/own.tar.gz")
 
 
 @pytest.mark.parametrize("entry_point", ["main", "restart", "backup", "upgrade", "downgrade"])

@@ -73,14 +73,14 @@ def test_archive_of_another_tools_cluster_ends_only_on_request_or_with_its_backu
 
 def test_a_removal_deletes_the_textfile_and_keeps_the_backups():
     context = installed(Run(backup_host_dir="/backups")).context()
-    paths = [path for job in jobs.to_remove(context) for path in jobs.removal(context, job)["paths"]]
+    paths = [path for job in jobs.to_remove(context) for path in jobs.removal_options(context, job)["paths"]]
     assert {"/old/etcd.prom", "/etc/etcd/backup.conf", "/var/lib/quorum-etcd/etcd-maintain"} <= set(paths)
     assert "/backups" not in paths
 
 
 def test_the_timer_of_another_tool_is_not_inspected():
     taken = [f"/etc/systemd/system/etcd-{name}.timer" for name in ("backup", "metrics")]
-    found = jobs.inspection(Run(backup_units=taken).context())
+    found = jobs.inspection_options(Run(backup_units=taken).context())
     assert (found["backup_timer"], [one["name"] for one in found["jobs"]]) == (None, ["archive", "maintain"])
 
 

@@ -202,7 +202,9 @@ def test_the_plan_lists_each_change_once_with_its_hosts():
     run = with_clients("plan", DUE, OLD_BUNDLE, {**CURRENT, "interrupted": True}, manage_firewall=True)
     for host in HOSTS[:2]:
         run.of[host]["firewall"] = {"ports": ["2380"]}
-    lines = differences.listed([*differences.on_hosts(run.context()), *differences.client_differences(run.context())])
+    lines = differences.difference_lines(
+        [*differences.differences_on_hosts(run.context()), *differences.client_differences(run.context())]
+    )
     assert [line.rpartition("  ")[2] for line in lines] == ["(h1, h2)", "(pg)", "(cp1)", "(cp2)"]
 
 

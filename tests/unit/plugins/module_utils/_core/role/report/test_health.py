@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import status_text
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import observation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import build_observation
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import Finding
 
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import Incident
@@ -18,7 +18,7 @@ def health_with(*codes):
     run = Run("status")
     cluster = {**run.plan, "members": [], "healthy": True, "has_quorum": True}
     findings = [Finding(code, "Message.", "Step.") for code in codes]
-    seen = observation(run.context(), cluster, run.context().reachable, findings)
+    seen = build_observation(run.context(), cluster, run.context().reachable, findings)
     seen = replace(seen, hosts=Incident().seen().hosts)
     return seen.cluster["healthy"], status_text(seen, findings).splitlines()[0]
 

@@ -6,10 +6,13 @@
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import member_status_data
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.resolution import concerns_in, unresolved
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.resolution import (
+    concerns_in,
+    unresolved_findings,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import Finding, Symptom
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.projection import project
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import REMOVE, Step
@@ -24,12 +27,14 @@ def status_of(observed):
     return {
         "has_quorum": observed.has_quorum,
         "members": [member_status_data(observed, member) for member in observed.members],
-        "findings": [finding.data(PLAYBOOK) for finding in concerns(observed)],
+        "findings": [finding.data(PLAYBOOK) for finding in find_concerns(observed)],
     }
 
 
 def reported(observed, entry_point, findings=None, **options):
-    remaining = unresolved(Run(entry_point, **options).context(), status_of(observed), findings or concerns(observed))
+    remaining = unresolved_findings(
+        Run(entry_point, **options).context(), status_of(observed), findings or find_concerns(observed)
+    )
     return [finding.code for finding in remaining]
 
 
@@ -68,10 +73,10 @@ REMOVALS = [
 @pytest.mark.parametrize(("observed", "leaving"), REMOVALS)
 def test_a_removal_reports_exactly_the_findings_that_outlast_it(observed, leaving):
     after = project(observed, Step(REMOVE, leaving.member_id, leaving.name, leaving.peer_urls))
-    lasting = {(finding.code, finding.member) for finding in concerns(after)}
-    before = concerns(observed)
+    lasting = {(finding.code, finding.member) for finding in find_concerns(after)}
+    before = find_concerns(observed)
     state = Run("remove", member=f"0x{leaving.member_id:X}").context()
-    shown = unresolved(state, status_of(observed), before)
+    shown = unresolved_findings(state, status_of(observed), before)
     # A removal that would cost the quorum is refused, and etcd keeps an alarm.
     stays = [finding for finding in before if (finding.code, finding.member) in lasting or finding.code == "alarm"]
     is_refused = {"no_quorum", "too_few_healthy"} & {code for code, _member in lasting}

@@ -8,13 +8,16 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import history, reported
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import (
+    extended_history,
+    history_after_summary,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.summary import (
     known_state,
     summary,
     summary_text,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.signing import Keyless
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.signing import KeylessState
 
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, change, member, move, summarized
 
@@ -34,7 +37,7 @@ DEGRADED = {
 
 def applied(run, *moves, **private):
     run.moves(*moves)
-    run.shared["history"] = history(run.context(**private))
+    run.shared["history"] = extended_history(run.context(**private))
     return summarized(run.context())
 
 
@@ -80,7 +83,7 @@ def test_a_second_use_of_the_role_does_not_repeat_the_changes_of_the_first():
     run = Run()
     run.shared.update(BACKUP, enabled={"changed": True})
     assert len(summarized(run.context())["changes"]) == 2
-    assert summarized(run.context(history=reported(run.context())))["changes"] == []
+    assert summarized(run.context(history=history_after_summary(run.context())))["changes"] == []
 
 
 @pytest.mark.parametrize(
@@ -249,5 +252,5 @@ def test_earlier_data_is_listed_once_for_all_hosts():
 
 def test_keys_of_a_ca_that_the_hosts_do_not_trust_are_not_listed():
     run = Run()
-    run.certificates["keyless"] = dict.fromkeys(Keyless._fields, ())
+    run.certificates["keyless"] = dict.fromkeys(KeylessState._fields, ())
     assert "/ca" not in str(summarized(run.context())["back_up"])

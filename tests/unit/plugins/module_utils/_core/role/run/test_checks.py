@@ -38,24 +38,24 @@ def assert_names(message, word, code=""):
     ],
 )
 def test_tls_options(entry_point, options, word):
-    assert_names(check(cluster_checks.tls_options, Run(entry_point, **options)), word, "invalid_variable")
+    assert_names(check(cluster_checks.check_tls_options, Run(entry_point, **options)), word, "invalid_variable")
 
 
 def test_monitoring_needs_a_directory_and_the_whole_group():
-    assert_names(check(cluster_checks.monitoring_targets, Run("monitor")), "_monitoring_dir", "invalid_variable")
+    assert_names(check(cluster_checks.check_monitoring_targets, Run("monitor")), "_monitoring_dir", "invalid_variable")
     run = Run("monitor", monitoring_dir="/m")
-    assert check(cluster_checks.monitoring_targets, run) == ""
+    assert check(cluster_checks.check_monitoring_targets, run) == ""
     run.variables["ansible_play_hosts_all"] = ["h1", "h3"]
     run.of["h2"] = {}
-    assert_names(check(cluster_checks.monitoring_targets, run), "h2", "needs_all_hosts")
+    assert_names(check(cluster_checks.check_monitoring_targets, run), "h2", "needs_all_hosts")
 
 
 def test_one_reachable_host_is_enough():
     run = Run("status")
     for host in HOSTS:
-        assert check(cluster_checks.reachable_hosts, run) == ""
+        assert check(cluster_checks.check_reachable_hosts, run) == ""
         run.of[host]["observed"] = {"unreachable": True}
-    assert_names(check(cluster_checks.reachable_hosts, run), "group etcd", "host_unreachable")
+    assert_names(check(cluster_checks.check_reachable_hosts, run), "group etcd", "host_unreachable")
 
 
 def test_only_the_first_host_reports_a_problem_of_the_cluster():
@@ -73,7 +73,7 @@ def test_restart_refuses_an_expired_ca_and_unknown_members():
 
 def test_a_migration_needs_started_members():
     before = [member(1), member(2, client_urls=[])]
-    lines = check(cluster_checks.started_members, Run("migrate_tls"), before).splitlines()
+    lines = check(cluster_checks.check_members_started, Run("migrate_tls"), before).splitlines()
     assert [line.split()[:2] for line in lines] == [["inventory_differs:", "n2"], ["inventory_differs:", "n3"]]
 
 
@@ -91,38 +91,42 @@ def test_a_migration_needs_started_members():
 def test_an_entry_point_makes_only_its_own_moves(entry_point, action, word):
     run = Run(entry_point)
     run.moves(move(action, 1))
-    assert_names(check(cluster_checks.plan_scope, run), word, "inventory_differs")
+    assert_names(check(cluster_checks.check_plan_scope, run), word, "inventory_differs")
 
 
 def test_a_stopped_member_is_a_symptom():
     run = Run("restart")
     run.moves(move("start", 1))
     run.plan["start"] = ["n1"]
-    assert_names(check(cluster_checks.plan_scope, run), "quorum.etcd.deploy", "member_unhealthy")
+    assert_names(check(cluster_checks.check_plan_scope, run), "quorum.etcd.deploy", "member_unhealthy")
 
 
 def test_a_reboot_needs_running_members_on_separate_hosts():
     run = Run("reboot")
     run.moves(move("restart", 1))
-    assert not check(cluster_checks.plan_scope, run)
+    assert not check(cluster_checks.check_plan_scope, run)
     run.of["h3"]["options"]["address"] = "10.0.0.1"
-    assert_names(check(cluster_checks.plan_scope, run), "n1 and n3", "would_affect_other_etcd")
+    assert_names(check(cluster_checks.check_plan_scope, run), "n1 and n3", "would_affect_other_etcd")
     run = Run("reboot")
     run.moves(move("start", 1))
-    assert_names(check(cluster_checks.plan_scope, run), "quorum.etcd.status", "member_unhealthy")
+    assert_names(check(cluster_checks.check_plan_scope, run), "quorum.etcd.status", "member_unhealthy")
 
 
 def test_the_second_plan_must_be_complete():
     run = Run()
     run.plan["complete"] = False
-    assert check(cluster_checks.silent_members, run) == check(cluster_checks.plan_scope, run, second_pass=True) == ""
-    assert_names(check(cluster_checks.silent_members, run, second_pass=True), "journalctl", "restart_failed")
+    assert (
+        check(cluster_checks.verify_members_respond, run)
+        == check(cluster_checks.check_plan_scope, run, second_pass=True)
+        == ""
+    )
+    assert_names(check(cluster_checks.verify_members_respond, run, second_pass=True), "journalctl", "restart_failed")
 
 
 def test_a_ca_rotation_would_disconnect_an_unlisted_member():
     run = Run("rotate_certificates", rotate_ca=True)
     run.plan["unlisted"] = [member(4)]
-    assert_names(check(cluster_checks.plan_scope, run), "remove -e etcd_cluster_member=n4", "inventory_differs")
+    assert_names(check(cluster_checks.check_plan_scope, run), "remove -e etcd_cluster_member=n4", "inventory_differs")
 
 
 REMOVE, REMOVE_ANOTHER, START, JOIN = move("remove", 4), move("remove", 5), move("start", 2), move("start", 3)
@@ -141,7 +145,7 @@ REMOVE, REMOVE_ANOTHER, START, JOIN = move("remove", 4), move("remove", 5), move
 def test_replace_removes_only_the_named_member_and_only_for_a_new_host(plan, sequence, complete, word):
     run = Run("replace", member="n4")
     run.plan.update(plan=plan, sequence=sequence, complete=complete)
-    assert_names(check(cluster_checks.plan_scope, run), word, "inventory_differs")
+    assert_names(check(cluster_checks.check_plan_scope, run), word, "inventory_differs")
 
 
 @pytest.mark.parametrize(("name", "word"), [("n3", ""), (None, "etcd_cluster_member=0xa3")])
@@ -149,7 +153,7 @@ def test_replace_may_remove_the_learner_of_its_new_host(name, word):
     run = Run("replace", member="n4")
     run.plan["members"][2]["is_learner"] = True
     run.moves(move("remove", 3, name=name), move("start", 3))
-    assert_names(check(cluster_checks.plan_scope, run), word, "inventory_differs")
+    assert_names(check(cluster_checks.check_plan_scope, run), word, "inventory_differs")
 
 
 @pytest.mark.parametrize(
@@ -163,7 +167,7 @@ def test_replace_may_remove_the_learner_of_its_new_host(name, word):
 )
 def test_remove_does_not_stop_a_host_that_is_still_a_member(name, remaining, word):
     assert_names(
-        check(cluster_checks.removed_member, Run("remove", member=name), [remaining]), word, "ambiguous_identity"
+        check(cluster_checks.check_member_removed, Run("remove", member=name), [remaining]), word, "ambiguous_identity"
     )
 
 
@@ -178,7 +182,7 @@ def test_remove_does_not_stop_a_host_that_is_still_a_member(name, remaining, wor
 )
 def test_every_host_ends_with_a_healthy_voting_member(status, word):
     healthy = {"plan": [], "members": [], "has_quorum": True, "concerns": [{"message": "the concern"}]}
-    assert_names(check(cluster_checks.healthy_voters, Run(), {**healthy, **status}), word, "verification_failed")
+    assert_names(check(cluster_checks.verify_healthy_voters, Run(), {**healthy, **status}), word, "verification_failed")
 
 
 def test_a_version_change_checks_the_settings_only_against_its_target():
@@ -206,7 +210,7 @@ def test_a_member_is_not_restarted_with_an_unusable_certificate(entry_point, nam
 @pytest.mark.parametrize(("version", "word"), [("3.7.3+vendor", ""), ("3.7.2", "3.7.2"), (None, "/new/etcd")])
 def test_binary_version(version, word):
     run = Run("upgrade", upgrade_to="3.7.3")
-    assert_names(check(host_prerequisites.binary_version, run, "/new/etcd", version), word, "binary_unavailable")
+    assert_names(check(host_prerequisites.check_binary_version, run, "/new/etcd", version), word, "binary_unavailable")
 
 
 @pytest.mark.parametrize(
@@ -220,8 +224,10 @@ def test_a_member_without_a_unit_file_is_not_restarted(is_foreign, code, word):
 
 
 def test_disk_space():
-    assert check(host_prerequisites.disk_space, Run(), "/usr/bin", 2048, 2048) == ""
-    assert_names(check(host_prerequisites.disk_space, Run(), "/usr/bin", 2048, 2047), "/usr/bin", "too_little_room")
+    assert check(host_prerequisites.check_disk_space, Run(), "/usr/bin", 2048, 2048) == ""
+    assert_names(
+        check(host_prerequisites.check_disk_space, Run(), "/usr/bin", 2048, 2047), "/usr/bin", "too_little_room"
+    )
 
 
 @pytest.mark.parametrize(("copy_size", "needed"), [(None, 128_002_000), (1, 128_001_000), (1000, 0)])
@@ -251,7 +257,7 @@ def test_restored_data_must_match_the_restore(difference):
     restored = {"cluster_id": "c2", "members": [member(1)], "revision": 7}
     found = {**restored, "stored_members": [member(1)], "stored_removed": [], "damaged": [], **difference}
     assert_names(
-        check(host_prerequisites.restored_data, Run("restore"), found, restored),
+        check(host_prerequisites.verify_restored_data, Run("restore"), found, restored),
         difference and "n1",
         "verification_failed",
     )

@@ -5,7 +5,7 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, worded
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, render_advice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.consents import with_earlier_consents
 
 from tests.support.module_results import refused
@@ -26,7 +26,7 @@ OPTION = "-e etcd_cluster_accept="
 )
 def test_a_next_step_keeps_the_accepted_codes(step, accepted, is_extra, expected):
     failed = refused("b", "Use " + step)
-    result = worded(
+    result = render_advice(
         with_earlier_consents(failed, {"accept": accepted, "accept_is_extra": is_extra}, PLAYBOOK), PLAYBOOK
     )
     texts = result["msg"], result["refusal"]["next_step"]

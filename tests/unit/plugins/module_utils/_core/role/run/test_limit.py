@@ -10,7 +10,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deploymen
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import group, limit
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.requests import plan_request
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
-from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.limit import limited, needs_all_hosts
+from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.limit import limit_plan, needs_all_hosts
 
 from ..runs import Run, move, summarized
 
@@ -24,17 +24,17 @@ def codes(problems):
 
 
 def test_the_restarts_and_upgrades_of_other_members_are_deferred():
-    found = limited(plan("start n2", "take_snapshot n2", "restart n3", "upgrade n1", starts=("n2",)), ["n2"])
+    found = limit_plan(plan("start n2", "take_snapshot n2", "restart n3", "upgrade n1", starts=("n2",)), ["n2"])
     assert found == plan("start n2", "take_snapshot n2", starts=("n2",), deferred=("n1", "n3"))
     assert plan_text(None, [], found).endswith("n1, n3\n")
-    assert limited(needs_all_hosts("cause"), ["n2"]) == needs_all_hosts("cause")
+    assert limit_plan(needs_all_hosts("cause"), ["n2"]) == needs_all_hosts("cause")
 
 
 @pytest.mark.parametrize(
     "step", ["start n1", "take_snapshot n1", "start n2", "bootstrap n2", "remove n2", "update_peer_urls n2", "wipe n2"]
 )
 def test_any_other_move_is_refused(step):
-    assert limited(plan("restart n2", step, starts=("n1",)), ["n2"]).code == "needs_all_hosts"
+    assert limit_plan(plan("restart n2", step, starts=("n1",)), ["n2"]).code == "needs_all_hosts"
 
 
 def test_the_plan_has_all_hosts_and_the_tasks_only_the_selected_ones():

@@ -7,7 +7,7 @@ import re
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.reachability import (
-    all_unreachable,
+    check_any_reachable,
     connection_errors,
     host_unreachable,
     outside_limit,
@@ -76,7 +76,7 @@ def test_any_reachable_host_knows_those_outside_the_limit():
 @pytest.mark.parametrize(("responding", "codes"), [(["h3"], []), ([], ["host_unreachable"])])
 def test_a_recovery_needs_one_reachable_host(responding, codes):
     run = Run("recover").context(unreachable=["h1", "h2"])
-    assert [refusal.code for refusal in all_unreachable(run, responding)] == codes
+    assert [refusal.code for refusal in check_any_reachable(run, responding)] == codes
 
 
 def test_the_limit_is_named_only_if_the_run_has_one():

@@ -56,7 +56,7 @@ def test_the_paths_are_absolute(changes, count):
 
 
 def test_they_are_reported_but_not_renewed():
-    assert len(list(cluster_checks.tls_options(run_of("rotate_certificates").context()))) == 1
+    assert len(list(cluster_checks.check_tls_options(run_of("rotate_certificates").context()))) == 1
     run = run_of("adopt")
     run.observed("h2")["expiring"] = [{"path": "/ssl/server_cert", "days": 3, "ca": False, "common_name": ""}]
     assert "server_cert on n2" in str(summarized(run.context())["next_steps"])

@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.renewal impo
     Requirement,
     reason_to_renew,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import Signed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import CertificateIdentity
 
 from tests.unit.plugins.module_utils._core.role.runs import Run
 
@@ -38,7 +38,7 @@ def test_the_suites_restrict_the_server_and_peer_keys(name, suites, required):
 
 @pytest.mark.parametrize(("required", "is_due"), [("", False), ("ECDSA", False), ("RSA", True)])
 def test_another_key_type_is_renewed(required, is_due):
-    certificate = IssuedCertificate(10**9, frozenset(), Signed("", ""), key_type="ECDSA")
+    certificate = IssuedCertificate(10**9, frozenset(), CertificateIdentity("", ""), key_type="ECDSA")
     assert bool(reason_to_renew(certificate, Requirement(key_type=required), 0)) is is_due
 
 

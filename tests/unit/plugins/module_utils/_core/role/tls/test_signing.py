@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.certifi
     unreadable_cas,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.rotation import rotation_stages
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_plan import Keyless
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_plan import KeylessState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, bundle_digest
 
 from tests.support.accepted_codes import all_codes_but
@@ -38,7 +38,7 @@ VACANT = {"unsigned": {"n3": "it has none"}, "vacant": ["n3"]}
 
 def lost(run, **found):
     run.ca.update(NO_CA)
-    run.certificates["keyless"] = {**Keyless({}, {}, [], [], True, "")._asdict(), **found}
+    run.certificates["keyless"] = {**KeylessState({}, {}, [], [], True, "")._asdict(), **found}
     for host in HOSTS:
         run.observed(host)["contents"] = {f"{PKI}/ca.crt": "OWN", f"{PKI}/peer-ca.crt": "OWN PEER"}
     return run
@@ -92,7 +92,7 @@ def test_a_member_restarts_only_for_its_own_bundles(is_current):
     run.host()["outdated"] = [TRUST_MARK]
     run.observed()["service"]["marks"] = {TRUST_MARK: mark if is_current else "earlier"}
     assert signing.with_trust(run.observed(), ["", ""]) == run.observed()
-    run.observed().update(signing.with_trust(run.observed(), signing.own_bundles(run.context(), run.observed())))
+    run.observed().update(signing.with_trust(run.observed(), signing.installed_bundles(run.context(), run.observed())))
     assert (not run.host()["outdated"], extra_environment(run.context())) == (is_current, {TRUST_MARK: mark})
 
 
