@@ -1,69 +1,79 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Style rules that ruff does not have."""
+"""Applies the style rules that ruff does not have."""
 
 from __future__ import annotations
 
-import ast
 from pathlib import Path
 
 import pytest
 
+from tests.support import style
+from tests.support.style import STRUCTURE, WORDING, style_problems
+
 ROOT = Path(__file__).resolve().parents[2]
-
-
-def is_conditional(node: ast.AST) -> bool:
-    """Returns whether an expression contains `a if condition else b`, other than to compute an item or a sort key."""
-    if isinstance(node, ast.IfExp):
-        return True
-    if isinstance(node, (ast.Lambda, ast.GeneratorExp, ast.ListComp, ast.SetComp, ast.DictComp)):
-        return False
-    return any(is_conditional(child) for child in ast.iter_child_nodes(node))
-
-
-def hidden_conditions(source: str) -> list[int]:
-    """Returns the lines on which a `for` statement or a `yield from` iterates over a conditional expression."""
-    lines = []
-    for node in ast.walk(ast.parse(source)):
-        if isinstance(node, (ast.For, ast.AsyncFor)) and is_conditional(node.iter):
-            lines.append(node.lineno)
-        if isinstance(node, ast.YieldFrom) and is_conditional(node.value):
-            lines.append(node.lineno)
-    return lines
-
-
-@pytest.mark.parametrize(
-    "source",
-    [
-        "for path in () if check_mode else paths: remove(path)",
-        "for path in sorted(paths if due else ()): remove(path)",
-        "for path, mode in (modes if due else {}).items(): chmod(path, mode)",
-        "yield from problems() if due else ()",
-    ],
-)
-def test_hidden_condition_is_found(source: str) -> None:
-    assert hidden_conditions(source) == [1]
-
-
-@pytest.mark.parametrize(
-    "source",
-    [
-        "for path in paths: print(path if verbose else path.name)",
-        "for path in sorted(paths, key=lambda path: 0 if path.is_dir() else 1): print(path)",
-        "yield from (path if verbose else path.name for path in paths)",
-    ],
-)
-def test_condition_on_a_single_item_is_allowed(source: str) -> None:
-    assert hidden_conditions(source) == []
+RULES_BY_PATTERN = {
+    "plugins/**/*.py": (*STRUCTURE, *WORDING),
+    "tests/integration/modules/test_member_*.py": (*STRUCTURE, style.vague_name),
+    "tests/unit/plugins/module_utils/*/member/**/*.py": (*STRUCTURE, style.vague_name),
+    "tests/robustness/**/*.py": WORDING,
+    "tests/support/**/*.py": WORDING,
+    "tests/testbed/**/*.py": (style.condition_in_loop_header, *WORDING),
+    "tools/**/*.py": (style.condition_in_loop_header,),
+    "tools/mutation/**/*.py": WORDING,
+}
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("tree", ["plugins", "tools", "tests/testbed"])
-def test_no_condition_is_hidden_in_a_loop_header_or_yield_from(tree: str) -> None:
-    found = [
-        f"{path.relative_to(ROOT)}:{line}"
-        for path in sorted((ROOT / tree).rglob("*.py"))
-        for line in hidden_conditions(path.read_text())
-    ]
-    assert not found, "Use an if statement or an early return, which branch coverage also measures."
+@pytest.mark.parametrize("pattern", RULES_BY_PATTERN)
+def test_files_follow_the_style_rules(pattern):
+    paths = sorted(ROOT.glob(pattern))
+    assert paths
+    problems = []
+    for path in paths:
+        for line, problem in style_problems(path.read_text(), RULES_BY_PATTERN[pattern]):
+            problems.append(f"{path.relative_to(ROOT)}:{line}: {problem}")
+    assert not problems, "\n".join(problems)
+
+
+@pytest.mark.parametrize(
+    ("rule", "source"),
+    [
+        (style.parallel_assignment, "a, b = 1, 2"),
+        (style.parallel_assignment, "a = b = 0"),
+        (style.vague_name, "[1 for one in a]"),
+        (style.vague_name, "sorted(a, key=lambda one: 1)"),
+        (style.vague_name, "def agree(copy, other): pass"),
+        (style.condition_in_loop_header, "for path in () if check_mode else paths: remove(path)"),
+        (style.condition_in_loop_header, "for path in sorted(paths if due else ()): remove(path)"),
+        (style.condition_in_loop_header, "for path, mode in (modes if due else {}).items(): chmod(path, mode)"),
+        (style.condition_in_loop_header, "yield from problems() if due else ()"),
+        (style.stacked_condition, "[*(a if b else ())]"),
+        (style.stacked_condition, "{**(a if b else {})}"),
+        (style.stacked_condition, "a if b else c if d else e"),
+        (style.stacked_condition, "f'{a if b else c}'"),
+        (style.stacked_condition, "[a for a in (b if c else ())]"),
+        (style.assignment_as_loop, "[member for host in hosts for member in [member_of(host)]]"),
+        (style.docstring_without_verb, "def watch(): 'The other types are recognized by their program.'"),
+        (style.docstring_without_verb, "def watch(): 'Its path, if any.'"),
+    ],
+)
+def test_broken_rule_is_detected(rule, source):
+    assert len(style_problems(source, [rule])) == 1
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "first, second = pair if pair else default",
+        "for path in paths: print(path if verbose else path.name)",
+        "for path in sorted(paths, key=lambda path: 0 if path.is_dir() else 1): print(path)",
+        "yield from (path if verbose else path.name for path in paths)",
+        "def __eq__(self, other): return self.name == other.name",
+        "def seconds_to_watch(): 'Returns how long to watch.'",
+        "@property\ndef voters(self): 'The members that can vote.'",
+    ],
+)
+def test_ordinary_code_is_allowed(source):
+    assert style_problems(source, (*STRUCTURE, *WORDING)) == []
