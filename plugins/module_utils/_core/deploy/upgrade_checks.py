@@ -220,10 +220,8 @@ def check_v2_keys(request: UpgradeRequest, members: t.Sequence[Member]) -> Refus
         keys = request.raft_files_of(member).v2_keys
         if keys:
             with_keys.append(f"{member.label} ({', '.join(keys)})")
-    unread_refusal = _check_files_read(request, upgrading)
-    # Snapshots fix the listed entries, which must not hide files that were not read.
-    if not with_keys or (unread_refusal and request.takes_snapshots):
-        return unread_refusal
+    if not with_keys:
+        return _check_files_read(request, upgrading)
     return request.refuse(
         codes.V2_KEYS,
         f"it does not start with keys in the v2 store, which exist on {'; '.join(sorted(with_keys))}",
@@ -324,8 +322,10 @@ def check_wal_replay(request: UpgradeRequest, members: t.Sequence[Member]) -> Re
         index = last_unreadable_index(request.requirements, files)
         if index:
             affected.append(f"{member.label} (entry {index}, snapshot {files.snapshot_index or 'none'})")
-    if not affected:
-        return _check_files_read(request, upgrading)
+    unread_refusal = _check_files_read(request, upgrading)
+    # Snapshots fix the affected members, which must not hide files that were not read.
+    if not affected or (unread_refusal and request.takes_snapshots):
+        return unread_refusal
     names = ", ".join(sorted(affected))
     return request.refuse(
         codes.V2_REQUESTS_IN_LOG,

@@ -355,11 +355,20 @@ def test_v2_reads_block_3_6_and_are_fixed_by_snapshots():
     assert verdict(of("3.4.23", "3.4.23", "3.4.23"), "3.5.34", files(LOOKED_AT, LOOKED_AT, LOOKED_AT)) == "m2 m3 m1"
 
 
-def test_snapshots_for_one_member_do_not_hide_the_unread_files_of_another():
+@pytest.mark.parametrize(("observed", "release"), [(FIVE, "3.6.16"), (SIX, "3.7.3")])
+def test_snapshots_for_one_member_do_not_hide_the_unread_files_of_another(observed, release):
     hosts = files(LOOKED_AT, RaftFiles(), None)
-    assert upgrade(FIVE, hosts, "3.6.16", takes_snapshots=True).code == "raft_files_unread"
-    assert isinstance(upgrade(FIVE, hosts, "3.6.16", takes_snapshots=True, accept=("raft_files_unread",)), Deployment)
-    assert verdict(FIVE, "3.6.16", hosts, accept=("raft_files_unread",)) == "v2_requests_in_log"
+    accept = ("raft_files_unread",)
+    assert upgrade(observed, hosts, release, takes_snapshots=True).code == "raft_files_unread"
+    assert isinstance(upgrade(observed, hosts, release, takes_snapshots=True, accept=accept), Deployment)
+    assert verdict(observed, release, hosts, accept=accept) == "v2_requests_in_log"
+
+
+@pytest.mark.parametrize("takes_snapshots", [False, True])
+def test_accepting_unread_files_does_not_hide_the_v2_keys_of_another_member(takes_snapshots):
+    hosts = files(RaftFiles(v2_keys=("/foo",)), RaftFiles(), None)
+    refused = upgrade(FIVE, hosts, "3.6.16", takes_snapshots=takes_snapshots, accept=("raft_files_unread",))
+    assert refused.code == "v2_keys"
 
 
 def test_v2_keys_block_3_6_even_with_snapshots():
