@@ -53,6 +53,9 @@ def key_sizes(read_at: ReadAt) -> t.Iterator[tuple[bytes, int]]:
             if not b"" < revision < previous:
                 raise DamagedPage(f"the keys of page {page.number} are out of order")
             previous = revision
+            if not value:
+                # A restore that bumps the revision writes an empty record.
+                continue
             # The key is the first field of a KeyValue.
             size, start = read_varint(value, 1)
             key = value[start : start + size]

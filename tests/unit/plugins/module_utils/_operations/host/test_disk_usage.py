@@ -35,6 +35,14 @@ def test_only_current_values_count(tmp_path):
     assert not read_key_usage(str(tmp_path), seconds=0).is_complete
 
 
+def test_keys_from_before_a_restore_count(tmp_path, database):
+    revision_bump = (put_record(1000)[0], b"")
+    records = [put_record(2, b"/live/old", bytes(9000)), revision_bump, put_record(1001, b"/live/new", bytes(9000))]
+    database.write_bytes(DatabaseTree({"key": records}).content)
+    usage = read_key_usage(str(tmp_path))
+    assert (usage.is_complete, usage.size // 9000) == (True, 2)
+
+
 @pytest.mark.parametrize("size", [0, 9000])
 def test_a_damaged_file_is_incomplete(tmp_path, database, size):
     database.write_bytes(database.read_bytes()[:size])
