@@ -42,7 +42,8 @@ class Processes:
 
     def start_time(self, process: int) -> str:
         """Returns the start time of a process in clock ticks since boot; empty if it is unknown."""
-        return self._stat_fields(process)[_START] if self._stat_fields(process) else ""
+        fields = self._stat_fields(process)
+        return fields[_START] if fields else ""
 
     def is_dead(self, process: int, start: str) -> bool:
         """Returns whether the process has exited, even if its PID has since been reused."""
