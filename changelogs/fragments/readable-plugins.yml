@@ -2,3 +2,6 @@
 minor_changes:
   - Many functions in the private files of ``plugins/`` have new names. Options, return values and codes are unchanged.
   - internal modules - their documentation no longer has examples or sample values.
+bugfixes:
+  - etcd_alarm, etcd_defrag, maintain - no longer fail with a ``TypeError`` on hosts with Python 3.8.
+  - etcd_cluster role - the largest key prefixes of a full database include the keys from before a restore.

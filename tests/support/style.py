@@ -12,6 +12,7 @@ Rule = Callable[[ast.AST], str]
 
 _VAGUE_NAMES = {"one", "ones", "other", "each", "it", "thing"}
 _COMPREHENSIONS = (ast.GeneratorExp, ast.ListComp, ast.SetComp, ast.DictComp)
+_BUILTIN_GENERICS = {"dict", "frozenset", "list", "set", "tuple", "type"}
 # Words that end like a verb in the third person, and often begin an aside.
 _NOT_VERBS = {"Always", "As", "Besides", "Hosts", "Its", "Members", "Others", "Perhaps", "This", "Thus", "Unless"}
 
@@ -82,6 +83,21 @@ def docstring_without_verb(node: ast.AST) -> str:
     if word.isalpha() and word.istitle() and word.endswith("s") and word not in _NOT_VERBS:
         return ""
     return 'begin the docstring with what the function does, such as "Returns ..."'
+
+
+def evaluated_generic(node: ast.AST) -> str:
+    """Rejects a type such as `dict[str, int]` outside an annotation, because Python 3.8 cannot evaluate it."""
+    operands = []
+    if isinstance(node, ast.Call):
+        operands = [node.func, *node.args]
+    if isinstance(node, ast.Assign):
+        operands = list(ast.walk(node.value))
+    if isinstance(node, ast.ClassDef):
+        operands = node.bases
+    for operand in operands:
+        if isinstance(operand, ast.Subscript) and getattr(operand.value, "id", "") in _BUILTIN_GENERICS:
+            return "use an annotation, or a type from the typing module"
+    return ""
 
 
 STRUCTURE = (parallel_assignment, condition_in_loop_header, stacked_condition, assignment_as_loop)

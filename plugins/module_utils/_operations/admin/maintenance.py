@@ -109,7 +109,7 @@ class _Run:
         """Observes the cluster, plans and executes the first step, until no step remains. Check mode only plans."""
         before = None
         first_plan = None
-        warnings = dict[Text, None]()
+        warnings: dict[Text, None] = {}
         while True:
             cluster = self._observe_with_retry()
             self._latest = cluster
