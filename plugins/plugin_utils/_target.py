@@ -52,7 +52,7 @@ class Target(t.NamedTuple):
         if _could_not_unpack(result):
             host = self.variables["inventory_hostname"]
             message = f"Ansible cannot run on {host}: /tmp and {_MEMORY_DIR} are full or read-only"
-            return {"failed": True, **refusal_result(Refusal(TOO_LITTLE_ROOM, message, "Free 10 MB in one."))}
+            return {"failed": True, **refusal_result(Refusal(TOO_LITTLE_ROOM, message, "Free 10 MB in either."))}
         error = exception_text(result) if result.get("failed") else ""
         if error:
             unsupported = self._check_python()

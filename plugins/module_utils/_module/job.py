@@ -76,7 +76,7 @@ class Job:
             self.previous = read_last_run(self.settings["directory"])
         # On a frequent schedule, the deadline of a killed run is replaced before it passes.
         if "deadline" in self.previous:
-            self._update_status({"error": "It was killed. Check the log of its service."})
+            self._update_status({"error": "The job was killed. Check the log of its service."})
         try:
             with _interruptible():
                 output = self.work()

@@ -177,7 +177,7 @@ def _identify_cluster(step: Step) -> None:
         identity.require(step, problems)
     elif isinstance(verify(first, problems), Refusal):
         # The first host reports the problem. On the others, the later checks would show only its consequences.
-        step.when(is_true=False, condition="the group is the cluster that the run means")
+        step.when(is_true=False, condition="the hosts belong to the expected cluster")
 
 
 def _plan_certificates(step: Step) -> Result:

@@ -176,7 +176,7 @@ def _no_usable_log(
 def _not_committed(index: int, committed: int) -> Refusal:
     return Refusal(
         codes.ENTRY_NOT_COMMITTED,
-        f"entry {index} is not known to be committed; the last one that is has the index {committed}",
+        f"entry {index} is not known to be committed; the last committed entry is {committed}",
         f"Choose an earlier entry, or use -e etcd_cluster_restore_until={END}.",
     )
 

@@ -177,7 +177,7 @@ def _process_findings(host: MemberHost) -> t.Iterator[Finding]:
         yield Finding("member_frozen", f"The process of {host.name} is suspended.", step, evidence=_service_state(host))
     complaints = evidence["complaints"]
     if complaints and LOCKED in complaints[-1]:
-        step = f"Stop any other process that has it locked (lslocks on {host.host}). A large one may only need time."
+        step = f"Stop any other process that has it locked (lslocks on {host.host}). A large database opens slowly."
         yield Finding("data_in_use", f"{host.name} is waiting to open its database.", step, evidence=(complaints[-1],))
     if evidence["binary_fault"]:
         yield binaries.binary_finding(host, evidence["binary_fault"], evidence["exit_reason"], *_service_state(host))
@@ -217,7 +217,7 @@ def _address_findings(observation: Observation, host: MemberHost) -> t.Iterator[
     if missing:
         change = f"the host does not have {', '.join(missing)}"
     elif addresses(urls).isdisjoint(addresses(member["peer_urls"])):
-        change = f"it is to use {', '.join(urls)}"
+        change = f"it is configured with {', '.join(urls)}"
     else:
         return
     stored = f"{host.host} has the data of member {member['id']}, whose peer URL is {', '.join(member['peer_urls'])}"

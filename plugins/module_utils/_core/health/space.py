@@ -58,7 +58,7 @@ def failed_defragmentation_step(cluster: Cluster, step: Step, error: str) -> Tex
     is_full = "no space left" in error or "quota exceeded" in error
     check_log = ""
     if not is_full:
-        check_log = f"Look in the log of {step.name} for the cause, or wait until it shows the end. "
+        check_log = f"Look in the log of {step.name} for the cause, or wait until the defragmentation has ended. "
     return check_log + advise(
         "Delete any member/snap/db.tmp.* in the data directory of {}, and make {} available on that disk. If the "
         "member has stopped, start it ({}). Only then run this again.",

@@ -41,7 +41,7 @@ class Store(t.NamedTuple):
         free = disk.f_bavail * disk.f_frsize
         reserve = reserved_bytes(self.database_size, disk.f_blocks * disk.f_frsize)
         if free - size < reserve:
-            message = f"{self.directory} has {size_text(free)} free, and the archive leaves {size_text(reserve)} unused"
+            message = f"{self.directory} has {size_text(free)} free, and {size_text(reserve)} is reserved for etcd"
             raise Refused(Refusal(TOO_LITTLE_ROOM, message, _MAKE_ROOM))
         if disk.f_files and disk.f_favail < RESERVED_INODES:
             raise Refused(

@@ -127,7 +127,7 @@ def _check_closing_endpoints(run: Run) -> t.Iterator[Refusal]:
                 not_restarted.append((target, process))
         note = ""
         if pending:
-            note = "The real run delivers the files that it lacks before it refuses."
+            note = "A real run installs the client's missing files, and then refuses."
         yield from _require_restart(run, not_restarted, note)
 
 

@@ -71,4 +71,4 @@ def plan_text(disposal: Disposal, revision: int) -> str:
     text = f"\nThe new cluster starts at revision {revision}.\n"
     if any(data["revision"] for data in disposal["found"].values()):
         return text
-    return f"{text}No host has a readable database. Restart any client that has seen a higher one.\n"
+    return f"{text}No host has a readable database. Restart any client that has seen a higher revision.\n"

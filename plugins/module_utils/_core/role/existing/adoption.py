@@ -72,7 +72,7 @@ def _tls_obstacles(options: Options) -> t.Iterator[tuple[str, str]]:
         traffic = "client" if name == "ca" else "peer"
         if not ca["text"]:
             yield (
-                f"the role would require certificates for {traffic} connections, which it does not",
+                f"the role would require certificates for {traffic} connections, which etcd does not require now",
                 f"Give every {traffic} a certificate and set {_TRUST_FLAGS[name]} first.",
             )
     if options["desired"]["private_ca"] and "certificates" in options["explicit"]:
