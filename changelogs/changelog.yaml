@@ -1140,6 +1140,8 @@ releases:
         have new names, such as ``default-etcd1``.
       - The playbooks neither start nor adopt another tool's unit that sets both a
         flag and its variable, with which etcd exits. Remove one of them.
+      - The transfer of a large file can log in to a host a second time. If each login
+        needs a confirmation, set ``ssh_args`` to keep one connection.
       - With ``data_lost`` accepted, an upgrade or downgrade skipped the comparison
         of hosts and members. It is now refused with ``member_not_found`` if a host
         has lost its data; run ``deploy`` first.
@@ -1161,6 +1163,8 @@ releases:
         further membership changes follow.
       - deploy, rotate_certificates - no longer warn of an expiring CA that the run
         replaces.
+      - etcd_alarm, etcd_defrag, maintain - no longer fail with a ``TypeError`` on
+        hosts with Python 3.8.
       - etcd_cluster role - ``deploy`` refuses with ``binary_unavailable`` if the
         packages are installed but their etcd does not run.
       - etcd_cluster role - a key restore no longer succeeds while Kubernetes deletes
@@ -1194,6 +1198,8 @@ releases:
         sets both a flag and its variable. etcd exits at such a start.
       - etcd_cluster role - the etcd binaries no longer have 0 bytes after a power
         loss that follows their installation.
+      - etcd_cluster role - the largest key prefixes of a full database include the
+        keys from before a restore.
       - etcd_cluster role - the list of deletions has one group for each command,
         including a deleted CustomResourceDefinition, and counts the groups that it
         hides. With a selection, it has exactly the groups with selected keys.
@@ -1231,6 +1237,8 @@ releases:
         and uploads its newly committed writes at that interval. ``restore`` and ``restore_keys``
         replay these increments, also on new hosts.
       minor_changes:
+      - Many functions in the private files of ``plugins/`` have new names. Options,
+        return values and codes are unchanged.
       - Molecule scenarios - the playbooks of Molecule's Docker driver create the
         hosts of ``default``, ``dead_member``, ``remove_follower`` and ``remove_leader``,
         and ``prepare.yml`` starts their cluster. Platform settings apply, and platforms
@@ -1273,16 +1281,18 @@ releases:
       - etcd_member - the next step of a refusal names ``serial``, ``peer_urls``,
         ``accept`` or a condition for check mode where the task lacks them, and etcd's
         source address check where TLS peer connections fail.
+      - internal modules - their documentation no longer has examples or sample values.
       - status, check - ``clock_skew`` also reports a controller whose clock differs
         from all hosts by over ten minutes.
       - test bed - add the image kind ``plain``, whose Python is not patched, and
         ``etcd-testbed releases --which``.
-      release_summary: The published plays of ``etcd_member`` verify their goal, and
-        its refusals name what the task lacks. The main Molecule scenarios use the
-        playbooks of the Docker driver, and the others run their ``prepare.yml``,
-        ``side_effect.yml`` and ``cleanup.yml``. The collection supports ansible-core
-        2.14 and newer, and what a run reports as done survives a power loss. Before
-        you upgrade, read ``docs/reference/upgrade-notes.md``.
+      release_summary: A WAL archive saves the writes between backups, so that a restore
+        can reach a given time, also on new hosts. The new playbook ``restore_keys``
+        undoes a deletion, and verifies that Kubernetes keeps the restored objects.
+        The collection supports ansible-core 2.14 and newer, and what a run reports
+        as done survives a power loss. The published plays of ``etcd_member`` verify
+        their goal, and the main Molecule scenarios use the playbooks of the Docker
+        driver. Before you upgrade, read ``docs/reference/upgrade-notes.md``.
     fragments:
     - 0.6.0-porting.yml
     - 0.6.0.yml
@@ -1293,6 +1303,7 @@ releases:
     - older-ansible.yml
     - ordinary-molecule.yml
     - power-loss.yml
+    - readable-plugins.yml
     - removed-member-log.yml
     - restore-keys-playbook.yml
     - stale-copies.yml

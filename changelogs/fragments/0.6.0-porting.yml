@@ -31,3 +31,5 @@ breaking_changes:
     member whose files contradict the others'' votes is now reported as ``votes_differ``.'
   - The playbooks neither start nor adopt another tool's unit that sets both a flag and its variable,
     with which etcd exits. Remove one of them.
+  - The transfer of a large file can log in to a host a second time. If each login needs a confirmation,
+    set ``ssh_args`` to keep one connection.
