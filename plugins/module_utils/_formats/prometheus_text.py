@@ -38,6 +38,7 @@ def parse_samples(content: bytes, names: t.Collection[str]) -> list[Sample]:
 
 
 def _parse_sample(line: str) -> Sample | None:
+    """Parses a line of a /metrics page. Returns None unless it is a valid sample."""
     match = _SAMPLE.match(line)
     if match is None:
         return None

@@ -309,6 +309,7 @@ def encode(message: str, fields: Fields) -> bytes:
 
 
 def _encode_field(field: Field, value: t.Any) -> bytes:
+    """Encodes one value of a protobuf field, with its tag. An enumeration value is given by its name."""
     if field.kind == STRING:
         return _encode_length_delimited(field.number, value.encode())
     if field.kind == BYTES:
@@ -407,6 +408,7 @@ def _decode_field(field: Field, raw: int | bytes) -> t.Any:
 
 
 def _decode_bytes(field: Field, raw: bytes) -> t.Any:
+    """Converts a length-delimited value to the field's type: bytes, a string or a message. Raises Malformed."""
     if field.kind == BYTES:
         return raw
     if field.kind == STRING:

@@ -84,6 +84,7 @@ def _chunks(stream: _Readable) -> t.Iterator[bytes]:
 
 
 def _peek_format(file: io.BufferedIOBase) -> str | None:
+    """Returns the format of a file that is open at its start, or None if it is unknown, and rewinds the file."""
     head = file.read(HEAD_BYTES)
     file.seek(0)
     return format_of(head)
@@ -104,6 +105,7 @@ def _entries(file: io.BufferedIOBase, limit: int) -> t.Iterable[tuple[str, _Read
 
 
 def _zip_entries(file: io.BufferedIOBase) -> t.Iterator[tuple[str, _Readable]]:
+    """Yields the name and stream of each entry of a zip file. Raises Unsupported if an entry cannot be opened."""
     try:
         with zipfile.ZipFile(file) as archive:
             for entry in archive.infolist():
@@ -114,6 +116,7 @@ def _zip_entries(file: io.BufferedIOBase) -> t.Iterator[tuple[str, _Readable]]:
 
 
 def _tar_entries(stream: _Readable) -> t.Iterator[tuple[str, _Readable]]:
+    """Yields the name and stream of each regular file in a tar stream."""
     with tarfile.open(fileobj=t.cast("t.BinaryIO", stream), mode="r|") as archive:
         for entry in archive:
             content = archive.extractfile(entry) if entry.isfile() else None

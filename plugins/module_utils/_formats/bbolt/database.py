@@ -13,7 +13,7 @@ import struct
 import typing as t
 
 ReadAt = t.Callable[[int, int], bytes]
-"""Takes an offset and a size, and returns that many bytes, or fewer at the end of the file."""
+"""A function that takes a file offset and a size, and returns that many bytes, or fewer at the end of the file."""
 
 _PAGE = struct.Struct("<QHHI")
 _LEAF_PAGE = 0x02
@@ -112,7 +112,8 @@ def _meta_at(read_at: ReadAt, position: int) -> Meta | None:
         return None
     if not root < pages <= _MAX_FILE_BYTES // page_size:
         return None
-    return Meta(page_size, root, pages, transaction, None if freelist == _NO_FREELIST else freelist)
+    freelist_page = None if freelist == _NO_FREELIST else freelist
+    return Meta(page_size, root, pages, transaction, freelist_page)
 
 
 def _fnv1a(content: bytes) -> int:

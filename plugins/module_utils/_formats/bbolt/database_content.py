@@ -172,6 +172,7 @@ def _compacted_revision(meta: t.Mapping[bytes, bytes]) -> int:
 
 
 def _current_revision(database: Database, compacted: int) -> int:
+    """Returns the revision at which etcd would start with this database, which is compacted at `compacted`."""
     # Compaction can remove the latest revision if it is a tombstone (kvstore.go restore).
     last = database.last_key(b"key")
     last_stored = _parse_revision(last) if last else 0
@@ -199,6 +200,7 @@ def _raft_learners(value: bytes) -> tuple[int, ...] | None:
 
 
 def _members(database: Database) -> t.Iterator[StoredMember]:
+    """Yields the member records in the database. Raises InvalidMember and DamagedPage."""
     for key, value in database.items(b"members"):
         yield parse_member_record(value, parse_stored_id(_decode_name(key)))
 

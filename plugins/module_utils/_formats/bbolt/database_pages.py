@@ -34,14 +34,14 @@ class DamagedPage(ValueError):
 
 
 class Child(t.NamedTuple):
-    """An element of a branch: a page and its first key."""
+    """An element of a bbolt branch page: the first key and the page number of a child page."""
 
     key: bytes
     number: int
 
 
 class Element(t.NamedTuple):
-    """An element of a leaf: a key with its value, or a bucket."""
+    """An element of a bbolt leaf page: a key with its value, or the name of a bucket with its header."""
 
     flags: int
     key: bytes
@@ -82,7 +82,7 @@ class Page:
 
 
 class Database:
-    """The buckets as of the last transaction. Reads one page at a time, on demand.
+    """A read-only view of a bbolt database as of its last transaction. Reads one page at a time, on demand.
 
     The constructor raises InvalidDatabase, and the methods raise DamagedPage.
     """

@@ -114,16 +114,19 @@ def creates_key(content: Content, start: int, end: int) -> bool:
 
 
 def _check_lease(key: bytes, content: Content, start: int, end: int) -> None:
+    """Raises Malformed unless `content[start:end]` is a valid lease whose ID is `key`."""
     lease_id = _scan_message(_LEASE, content, start, end).get(_LEASE_ID_FIELD, 0)
     if key != lease_id.to_bytes(_LEASE_ID_SIZE, "big"):
         raise Malformed("a lease is not stored under its ID")
 
 
 def _check_user(_key: bytes, content: Content, start: int, end: int) -> None:
+    """Raises Malformed unless `content[start:end]` is a valid user record."""
     _scan_message(_USER, content, start, end)
 
 
 def _check_role(_key: bytes, content: Content, start: int, end: int) -> None:
+    """Raises Malformed unless `content[start:end]` is a valid role record."""
     _scan_message(_ROLE, content, start, end)
 
 

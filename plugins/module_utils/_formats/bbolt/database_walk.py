@@ -53,7 +53,7 @@ class LargePage:
 
 Content = t.Union[bytes, LargePage]
 RecordCheck = t.Callable[[bytes, Content, int, int], None]
-"""Called with a key, its page, and the start and end of its value in that page. Raises Malformed."""
+"""A function that checks a record, given its key, its page, and the start and end of its value. Raises Malformed."""
 
 
 class Summary(t.NamedTuple):

@@ -33,7 +33,7 @@ def count_keys(read_at: ReadAt) -> int:
 
 
 class Version(t.NamedTuple):
-    """A put or a deletion. `read` returns its KeyValue message, which is not needed for most keys."""
+    """A put or a deletion that is stored in a database. `read` returns its KeyValue message on demand."""
 
     key: bytes
     is_deletion: bool

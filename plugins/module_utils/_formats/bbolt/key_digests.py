@@ -36,28 +36,32 @@ def key_digests(read_at: ReadAt, compacted: int, revisions: t.Iterable[int]) -> 
     """Returns a digest of the key history up to each revision, as if the database were compacted at `compacted`.
 
     The database must have these revisions, and no later compaction. Memory use is constant, apart from the keys that
-    were written between its own compaction and `compacted`. Raises InvalidDatabase, DamagedPage and Changing.
+    were written between its own compaction and `compacted`.
+
+    Raises InvalidDatabase, DamagedPage and DatabaseKeepsChanging.
     """
     meta = _read_between_commits(read_at, lambda database: dict(database.items(b"meta")))
     own_compaction = _main_revision(meta.get(b"finishedCompactRev", b""))
     # A compaction at `compacted` would keep only the newest of each key's records up to that revision.
-    newest = {_key_hash(record): position for position, record in _records(read_at, own_compaction, compacted)}
+    newest_by_key = {
+        _key_hash(record): revision_key for revision_key, record in _records(read_at, own_compaction, compacted)
+    }
     digest = hashlib.sha256()
     digests = {}
     start = 0
     for revision in sorted(revisions):
-        for position, record in _records(read_at, start, revision):
-            is_deletion = len(position) == _TOMBSTONE_SIZE
-            is_outdated = is_deletion or (newest and newest.get(_key_hash(record), b"") > position)
-            if not (is_outdated and _main_revision(position) <= compacted):
-                digest.update(position + record)
+        for revision_key, record in _records(read_at, start, revision):
+            is_deletion = len(revision_key) == _TOMBSTONE_SIZE
+            is_outdated = is_deletion or (newest_by_key and newest_by_key.get(_key_hash(record), b"") > revision_key)
+            if not (is_outdated and _main_revision(revision_key) <= compacted):
+                digest.update(revision_key + record)
         digests[revision] = digest.hexdigest()
         start = revision
     return digests
 
 
-def _main_revision(position: bytes) -> int:
-    return int.from_bytes(position[:_MAIN_REVISION_SIZE], "big")
+def _main_revision(revision_key: bytes) -> int:
+    return int.from_bytes(revision_key[:_MAIN_REVISION_SIZE], "big")
 
 
 def _key_hash(record: bytes) -> int:
@@ -76,17 +80,18 @@ def _records(read_at: ReadAt, start: int, last: int) -> t.Iterator[Record]:
         part = _read_between_commits(read_at, functools.partial(_Keys.part, after=after))
         if not part:
             return
-        for position, record in part:
+        for revision_key, record in part:
             # A restore that bumps the revision writes an empty record.
-            if record and position < end:
-                yield position, record
+            if record and revision_key < end:
+                yield revision_key, record
         after, _record = part[-1]
 
 
 def _read_between_commits(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
-    """Calls `read` on the database until etcd commits nothing meanwhile, and returns its result. Raises Changing.
+    """Calls `read` on the database until etcd commits nothing meanwhile, and returns its result.
 
-    A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit).
+    A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit). Raises
+    DatabaseKeepsChanging after too many attempts.
     """
     for _attempt in range(_ATTEMPTS):
         database = _Keys(read_at)
@@ -112,11 +117,11 @@ class _Keys(Database):
         size = 0
         records: list[Record] = []
         for leaf in self._leaves_from(root, after, 0):
-            for _flags, position, record in leaf.elements():
-                if records and position <= records[-1][0]:
+            for _flags, revision_key, record in leaf.elements():
+                if records and revision_key <= records[-1][0]:
                     raise DamagedPage(f"the keys of page {leaf.number} are out of order")
-                if position > after:
-                    records.append((position, record))
+                if revision_key > after:
+                    records.append((revision_key, record))
             size += len(leaf.content)
             if records and size >= _PART_BYTES:
                 break

@@ -134,7 +134,7 @@ def lacks_sample(older: ReadAt, sample: HistorySample) -> bool:
             found_key, found_value = next(history.puts(key), (b"", b""))
             if found_key == key and _digest(found_value) != digest:
                 return True
-            # Until the newer one has finished the same compaction, it has records that the older one has removed.
+            # Until the newer database has finished the same compaction, it has records that the older one has removed.
             if found_key != key and (sample.compacted >= compacted or _main_revision(key) > compacted):
                 return True
         if sample.creation:
@@ -147,6 +147,7 @@ def _digest(content: bytes) -> str:
 
 
 def _creation_digest(value: bytes) -> str:
+    """Returns a digest of the key and the create_revision in an encoded KeyValue message."""
     return _digest(b"%b %d" % _key_and_create_revision(value))
 
 

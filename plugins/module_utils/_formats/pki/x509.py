@@ -220,4 +220,5 @@ def _alternative_names(content: bytes) -> t.Iterator[str]:
         if tag == _DNS_NAME:
             yield name.decode("ascii").lower()
         elif tag == _IP_ADDRESS:
-            yield socket.inet_ntop(socket.AF_INET if len(name) == 4 else socket.AF_INET6, name)
+            family = socket.AF_INET if len(name) == 4 else socket.AF_INET6
+            yield socket.inet_ntop(family, name)

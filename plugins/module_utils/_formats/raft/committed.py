@@ -107,4 +107,5 @@ class CommittedReader(Continuation):
         self.release(self._commit)
 
     def _current_position(self) -> Position:
+        """Returns the position of the WAL record that is being processed."""
         return Position(self._segment, self._end, self._checksum)

@@ -37,6 +37,7 @@ class EntryReader(LogReader):
         self._visit = visit
 
     def _append(self, index: int, data: bytes) -> None:
+        """Adds an encoded entry to the log, and passes it to the visitor if it follows the entry `start`."""
         super()._append(index, data)
         if index > self.start:
             self._visit(decode("Entry", data))
@@ -177,6 +178,7 @@ class ReplayWriter:
         )
 
     def _write_record(self, kind: int, data: bytes) -> None:
+        """Appends a WAL record of the type `kind`, and updates the running checksum."""
         self._checksum = crc32c(data, self._checksum)
         self._write(encode_frame(encode("Record", {"type": kind, "crc": self._checksum, "data": data})))
 

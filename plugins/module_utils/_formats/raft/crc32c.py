@@ -87,6 +87,7 @@ def _table() -> tuple[int, ...]:
 
 
 def _table_entry(crc: int) -> int:
+    """Returns the entry of the CRC lookup table for a byte value."""
     for _bit in range(8):
         lowest_bit = crc & 1
         crc >>= 1

@@ -38,7 +38,7 @@ class EntryReached(Exception):
 class OriginReader(LogReader):
     """A WAL reader that searches the entries up to `index` for a snapshot's puts.
 
-    It raises Reached once that entry is committed.
+    It raises EntryReached once that entry is committed.
     """
 
     def __init__(self, index: int, puts: t.Iterable[StoredPut]) -> None:
@@ -82,7 +82,7 @@ class OriginReader(LogReader):
                 del self._missing_puts[put]
 
     def _read_record(self, kind: int, data: bytes) -> None:
-        """Processes a record. Raises Reached if it commits the snapshot's last entry."""
+        """Processes a record. Raises EntryReached if it commits the snapshot's last entry."""
         super()._read_record(kind, data)
         is_past = kind == STATE and self._last_entry >= self._index
         if is_past and decode("HardState", data).get("commit", 0) >= self._index:

@@ -217,6 +217,8 @@ class LogReader:
         last_term = entry.get("Term", 0)
         if snapshots and snapshots[-1][1] > last_index:
             last_term, last_index = snapshots[-1]
+        # If the log ends with a snapshot instead of an entry, the WAL lacks the last entries of that snapshot.
+        skipped = self._skipped if last_index == self._last_entry else last_index
         return RaftLog(
             snapshots=snapshots,
             v2_requests=tuple(self._requests),
@@ -228,7 +230,7 @@ class LogReader:
             changes=tuple(self._changes),
             torn=torn,
             end=self._end,
-            skipped=self._skipped if last_index == self._last_entry else last_index,
+            skipped=skipped,
         )
 
     def read(self, chunks: t.Iterable[bytes], offset: int = 0) -> str:
