@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A bundle is a temporary tar file with the verified and decrypted increments of a restore, in order."""
+"""Writes and reads bundles: temporary tar files with the archived WAL entries that a restore needs.
+
+Each file in a bundle is a verified and decrypted increment. They are in the order of their entries.
+"""
 
 from __future__ import annotations
 

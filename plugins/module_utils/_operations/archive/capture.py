@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Saves the writes that a member has committed since the last run."""
+"""Saves the writes that a member has committed since the last run of the WAL archive job."""
 
 from __future__ import annotations
 
@@ -118,7 +118,7 @@ def _read_committed(state: State, wal_dir: str, commit: Commit | None, visit: Vi
 
 def _store_increment(state: State, increment: NewIncrement, last_entry: Fields) -> State:
     """Stores an increment with its header, and returns the archive's state with that file queued for upload."""
-    # After a step back, it is unknown which of the two clocks was right, so the later one counts.
+    # If the clock was set back, it is unknown whether the old or the new time was right, so the later one counts.
     step = max(0, state.clock_offset - clock_offset())
     now = time.time()
     header = Header(

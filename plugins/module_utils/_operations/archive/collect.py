@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds and verifies the increments that continue a backup, and writes them to a bundle.
+"""Finds and verifies the increments (files of archived WAL entries) after a backup, and writes them to a tar file.
 
 Consecutive increments must have the same write at the index where they meet, so those of several series can be joined.
 """

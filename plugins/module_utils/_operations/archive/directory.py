@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds and deletes increments.
+"""Finds and deletes increments, the files with the WAL entries that were archived after a backup.
 
 A host keeps them in its backup directory itself, so that `{directory}` and `{name}` in an off-site command mean the
 same as for a backup. A command that mirrored a subdirectory would delete the off-site backups.
@@ -24,6 +24,8 @@ _SEARCHED_LEVELS = 3
 
 
 class IncrementPath(t.NamedTuple):
+    """A file of archived WAL entries: its parsed name and its path."""
+
     name: Name
     path: str
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads and writes an increment: a zip file with a header and the framed entries."""
+"""Reads and writes an increment: a zip file with a JSON header and archived WAL entries."""
 
 from __future__ import annotations
 
@@ -37,6 +37,7 @@ class IncrementWriter:
         self._checksum = hashlib.sha256()
 
     def add(self, entry: Fields) -> None:
+        """Appends a Raft entry to the file, and updates the checksum."""
         frame = encode_frame(encode("Entry", entry))
         self._checksum.update(frame)
         self._entries.write(frame)
@@ -75,6 +76,7 @@ class Increment:
             raise DamagedIncrement("its entries do not match their checksum")
 
     def entries(self) -> t.Iterator[Fields]:
+        """Yields the decoded Raft entries in the file. Raises DamagedIncrement."""
         with _as_damage():
             for _position, record in read_frames(self._chunks()):
                 yield decode("Entry", record)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Starts the series of increments for a backup, so that a restore needs no file that is older than the backup."""
+"""Starts a new series of archived WAL files at each backup, so that a restore needs no file older than its backup."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ BackupStatus = t.Mapping[str, t.Any]
 
 
 def has_same_history(backup: BackupStatus, data_dir: str, wal_dir: str) -> bool:
-    """Returns False if the member's data shows that its cluster was created again since the backup."""
+    """Returns whether a member's data may continue the newest backup; False if the cluster was created again since."""
     path = backup["newest"]["path"]
     paths = Paths(data_dir, wal_directory(data_dir, wal_dir))
     return not (database_difference(path, paths) or log_difference(read_ending(path), paths))

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a host's archive remembers between two runs."""
+"""Reads and writes the state that a host's WAL archive job keeps between its runs."""
 
 from __future__ import annotations
 

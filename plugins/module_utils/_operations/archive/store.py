@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Adds increments to a host's backup directory, and leaves room for etcd on its disk."""
+"""Adds files of archived WAL entries to a host's backup directory, and leaves room for etcd on its disk."""
 
 from __future__ import annotations
 

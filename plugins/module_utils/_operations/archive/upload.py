@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Passes the files of an archive through the encryption and the off-site command of the host's backups."""
+"""Encrypts the files of a host's WAL archive and copies them off-site, with the same settings as its backups."""
 
 from __future__ import annotations
 

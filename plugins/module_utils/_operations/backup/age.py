@@ -80,7 +80,7 @@ def _recipient_refusal(keys: t.Sequence[str], machine: str) -> Refusal | None:
         if not encryption.is_post_quantum(key) or encryption.supports_post_quantum(version):
             return encryption.rejected_recipient(machine, position, problem)
         too_old = encryption.too_old_to_encrypt(machine, version)
-    # A newer age would not help with these.
+    # A newer age would not help with a mix of post-quantum and other keys.
     if len(set(map(encryption.is_post_quantum, keys))) > 1:
         return encryption.mixed_recipients()
     return too_old
@@ -136,6 +136,7 @@ def _require_support_for(source: str) -> None:
 
 
 def _version(machine: str) -> str:
+    """Returns the output of `age --version`. `machine` names this machine in a refusal."""
     process = _run(["--version"], subprocess.PIPE, backup_seconds(0), machine)
     return process.stdout.decode("utf-8", "replace").strip()
 
@@ -159,7 +160,7 @@ def _convert(options: t.Sequence[str], source: str, target: str, machine: str, i
 
 
 def _error_in(stderr: str) -> str:
-    """Returns the line that is marked as an error, or else the first that is no warning or hint."""
+    """Returns the line of age's stderr that is marked as an error, or else the first that is no warning or hint."""
     marked = re.search("^(?:age: )?[Ee]rror: (.+)", stderr, re.MULTILINE)
     if marked:
         return marked[1]

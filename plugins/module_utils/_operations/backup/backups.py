@@ -89,7 +89,8 @@ def staging_path(directory: str) -> str:
     Avoids files that an interrupted run of a newer release has left.
     """
     for number in itertools.count(1):
-        path = os.path.join(directory, STAGING_NAME if number == 1 else f"{STAGING_NAME}.{number}")
+        name = STAGING_NAME if number == 1 else f"{STAGING_NAME}.{number}"
+        path = os.path.join(directory, name)
         with contextlib.suppress(Refused):
             require_replaceable(path)
             break

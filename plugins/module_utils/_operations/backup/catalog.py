@@ -90,7 +90,7 @@ def saved_replays(directory: str) -> list[SavedReplay]:
 
 
 def recorded_files(directory: str) -> list[str]:
-    """Returns the files that have a record, even an unusable one. Raises OSError."""
+    """Returns the files in a directory that have a backup record (metadata file), even if unusable. Raises OSError."""
     return [path for path in _paths_of_records(directory) if os.path.isfile(path)]
 
 

@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Backups as age files. Their records have what retention and `status` would otherwise read in the snapshot."""
+"""Stores backups encrypted with age, and decrypts them.
+
+The record of an encrypted backup has the values that retention and `status` would otherwise read in the snapshot.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ from .snapshot_records import copy_record, read_record
 
 
 class Identity(t.NamedTuple):
-    """An identity file, and a function that returns its content or raises LookupError."""
+    """The path of an age identity (private key) file, and a function that returns its content or raises LookupError."""
 
     path: str
     read: t.Callable[[str], str]

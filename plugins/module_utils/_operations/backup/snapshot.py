@@ -231,6 +231,7 @@ class _ChunkWriter:
         _write_all(self._descriptor, chunk)
 
     def _wait(self) -> None:
+        """Waits until the thread has written the previous chunk, and raises its error, if any."""
         if self._pending is not None:
             self._pending.result()
 
@@ -244,6 +245,7 @@ class _ChunkWriter:
 
 
 def _stream_error(endpoint: Endpoint, why: str) -> EtcdError:
+    """Returns the error for an incomplete or corrupt snapshot stream from this endpoint."""
     return call_error(errors.SERVER_ERROR, rpcs.SNAPSHOT, endpoint.url, why)
 
 

@@ -33,14 +33,19 @@ _RESERVE_BYTES = 128_000_000
 def open_snapshot(
     path: str, directory: str | None = None, max_size: int | None = None, skip_hash_check: bool = False
 ) -> t.Iterator[Snapshot]:
-    """Yields the verified snapshot. Its path is `path`, or a temporary file below `directory`. Raises Refused."""
+    """Yields a verified snapshot for a file that is a snapshot, an archive with one, or a copied database.
+
+    The snapshot's path is `path`, or a temporary file below `directory`. `max_size` limits the unpacked size, and
+    `skip_hash_check` accepts a database without a checksum. Raises Refused.
+    """
     with contextlib.ExitStack() as stack:
         plain = path
         try:
             if _needs_conversion(path, skip_hash_check):
                 work = stack.enter_context(scratch_directory(_RESERVE_BYTES, parent=directory or _temporary_parent()))
                 plain = os.path.join(work, "snapshot.db")
-                _unpack(path, plain, DEFAULT_MAX_SIZE if max_size is None else max_size)
+                limit = DEFAULT_MAX_SIZE if max_size is None else max_size
+                _unpack(path, plain, limit)
                 if _lacks_checksum(plain, path, skip_hash_check):
                     append_checksum(plain)
             with refusals_naming(plain, path):

@@ -125,6 +125,7 @@ def record_warnings(*snapshots: Snapshot | str) -> list[str]:
 
 
 def mismatch_warning(path: str) -> str:
+    """Returns the warning for a snapshot whose size or checksum differs from that in its metadata file."""
     message = f"the backup record {path}{SUFFIX} is ignored, because its size or checksum does not match the snapshot"
     next_step = "The snapshot was replaced or damaged, and is not pruned. Verify it, or delete both files."
     return warning_text(Refusal(RECORD_UNREADABLE, message, next_step))
@@ -144,6 +145,7 @@ def differs_from_record(path: str) -> bool:
 
 
 def _parse_record(fields: Fields) -> Record:
+    """Parses the JSON fields of a snapshot's metadata file, and checks their types."""
     record = Record(
         sha256=field(fields, "sha256", str),
         size=field(fields, "size", int),

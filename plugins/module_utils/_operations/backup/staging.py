@@ -20,7 +20,10 @@ _RESERVE_BYTES = 128_000_000
 
 
 def remove_abandoned(staging: str) -> None:
-    """Deletes the temporary directories with snapshots that killed tasks have left beside that of `staging`."""
+    """Deletes the snapshots that killed tasks have left in other Ansible temporary directories.
+
+    `staging` is a file in the current task's temporary directory.
+    """
     remove_leftovers(os.path.join(os.path.dirname(os.path.dirname(staging)), _ANSIBLE_TMP_DIRS))
 
 
@@ -31,7 +34,7 @@ def make_room(staging: str, size: int) -> None:
 
 
 def require_room(path: str, size: int) -> None:
-    """Requires this much disk space beside the path, apart from what a member needs. Raises Refused and OSError."""
+    """Requires `size` free bytes in the path's directory, plus a reserve for etcd's WAL. Raises Refused and OSError."""
     require_disk_space(path, size + _RESERVE_BYTES)
 
 

@@ -80,6 +80,7 @@ def _find_slow_disks(
 
 
 def _read_metrics(pool: EndpointPool, urls: t.Sequence[str]) -> dict[str, EndpointMetrics]:
+    """Reads the endpoints' metrics in parallel, with a short timeout, and returns them by URL."""
     limit = min(pool.connection.request_timeout, SHORT_TIMEOUT_SECONDS)
     return in_parallel(urls, lambda url: pool.metrics(url, limit, with_version=False), limit)
 

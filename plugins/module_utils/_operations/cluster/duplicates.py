@@ -55,10 +55,12 @@ def _shows_two_processes(pool: EndpointPool, member_id: int, pair: tuple[str, st
 
 
 def _read_raft(pool: EndpointPool, url: str, timeout: float) -> Reading:
+    """Reads the cluster ID and the Raft counters of the etcd process at a URL."""
     return raft_reading(pool.at(url).status(timeout=timeout))
 
 
 def _read_membership(pool: EndpointPool, url: str, timeout: float) -> Reading:
+    """Reads the local member list of the etcd process at a URL."""
     return membership_reading(pool.at(url).member_list(linearizable=False, timeout=timeout))
 
 

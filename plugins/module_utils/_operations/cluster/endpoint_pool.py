@@ -33,7 +33,7 @@ _GRACE_SECONDS = 0.25
 
 
 class EndpointPool:
-    """Caches endpoints by URL, and closes them when used as a context manager.
+    """The connections to a cluster's endpoints, by URL. As a context manager, it closes them on exit.
 
     `found` maps each URL to the ID of the member that responded there in the last observation. `readings` has the
     recent metrics of the links between the members.
@@ -97,12 +97,14 @@ class EndpointPool:
         return None
 
     def members_at_peer_url(self, url: str, cluster_id: int, timeout: float) -> tuple[Member, ...] | None:
+        """Returns the member list that is served at a peer URL, or None unless a member of this cluster responds."""
         # Imported lazily: only needed to add or update a member.
         from ..._client.net.peer_probe import members_at_peer_url  # pylint: disable=import-outside-toplevel
 
         return members_at_peer_url(url, self.connection, cluster_id, timeout)
 
     def probe_peer_url(self, url: str, cluster_id: int | None, timeout: float) -> Probe:
+        """Tests whether a peer URL is reachable and, if `cluster_id` is given, belongs to that cluster."""
         # Imported lazily: only needed to update a started member, or to explain a failure.
         from ..._client.net.peer_probe import probe_peer_url  # pylint: disable=import-outside-toplevel
 
@@ -152,13 +154,14 @@ class EndpointPool:
 
     @property
     def timed_out(self) -> list[str]:
-        """The URLs whose last request has timed out."""
+        """The URLs at which a request has timed out, and none has succeeded since."""
         return sorted(self._timed_out - self._removed)
 
     def has_timed_out(self, url: str) -> bool:
         return url in self._timed_out
 
     def timeout_for(self, url: str) -> float:
+        """Returns the request timeout for a URL in seconds, which is shorter once the endpoint has timed out."""
         limit = self.connection.request_timeout
         return min(limit, SHORT_TIMEOUT_SECONDS) if url in self._timed_out else limit
 
@@ -197,7 +200,7 @@ def _shared_login(connection: Connection) -> Login | None:
 
 
 class StatusQuery:
-    """Queries the status of each endpoint in its own thread, and returns the responses as they arrive."""
+    """A round of parallel status requests, one thread per endpoint. `statuses` and `errors` have the results by URL."""
 
     def __init__(self, pool: EndpointPool) -> None:
         self._pool = pool
@@ -255,6 +258,7 @@ class StatusQuery:
         self._responses.put((url, response))
 
     def _record(self, url: str, response: Status | BaseException) -> None:
+        """Stores an endpoint's status or its EtcdError. Raises any other exception."""
         if isinstance(response, EtcdError):
             self.errors[url] = response
             self._pool.record_result(url, response)
@@ -265,6 +269,7 @@ class StatusQuery:
             self._pool.record_result(url, None)
 
     def _expire_pending(self) -> None:
+        """Records a timeout for each endpoint that has not responded yet."""
         for url in list(self._pending):
             del self._pending[url]
             self._record(url, EtcdError(TIMEOUT, f"{url} did not respond in time", url))

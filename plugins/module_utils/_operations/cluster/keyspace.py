@@ -104,7 +104,8 @@ def _hash_each(pool: EndpointPool, statuses: t.Sequence[Status]) -> KeyspaceComp
             failures[status.member_id] = error
             if error.code not in _REJECTED:
                 break
-    return KeyspaceComparison(hashes[0].revision if hashes else 0, tuple(hashes), failures)
+    hashed_revision = hashes[0].revision if hashes else 0
+    return KeyspaceComparison(hashed_revision, tuple(hashes), failures)
 
 
 def _hash_keyspace(pool: EndpointPool, status: Status, revision: int) -> KeyspaceHash:

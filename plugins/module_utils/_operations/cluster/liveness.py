@@ -149,4 +149,5 @@ def with_live_learner(pool: EndpointPool, cluster: Cluster, learner: Member, che
 
 
 def _replace_status(statuses: tuple[Status, ...], newer: Status) -> tuple[Status, ...]:
+    """Returns the statuses with `newer` in place of the same member's earlier status."""
     return tuple(newer if status.member_id == newer.member_id else status for status in statuses)

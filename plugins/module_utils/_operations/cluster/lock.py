@@ -73,6 +73,7 @@ class MembershipLock:
             self._grant(endpoint)
 
     def _seconds_left(self) -> float:
+        """Returns the seconds until this run's lease on the lock expires, or 0 if it has none."""
         return 0.0 if self._granted_at is None else self._granted_at + self._ttl - self._clock()
 
     def _grant(self, endpoint: Endpoint) -> bool:

@@ -228,6 +228,7 @@ class _MemberListReader:
 
 
 def _collect_arrived_responses(query: StatusQuery) -> None:
+    """Records the status responses that have already arrived, without waiting for the others."""
     while query.next_response(wait=False):
         pass
 

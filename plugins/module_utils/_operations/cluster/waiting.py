@@ -135,6 +135,7 @@ class Waiter:
 
     @staticmethod
     def _with_duration(refusal: Refusal, seconds: float) -> Refusal:
+        """Returns the refusal with the time waited appended to its message, if that was at least a second."""
         if seconds < 1:
             return refusal
         return refusal._replace(message=f"{refusal.message}; waited {seconds:.0f} s for that to change")

@@ -46,13 +46,18 @@ def inspect_data_dir(data_dir: str, wal_dir: str = "") -> DataDir:
         leftover = _describe_leftover(snap_dir)
         if leftover:
             return DataDir(INCOMPLETE, reason=f"{data_dir} contains {leftover}, but there is no WAL in {wal_path}")
-        return DataDir(EMPTY if os.path.isdir(data_dir) else ABSENT)
+        if os.path.isdir(data_dir):
+            return DataDir(EMPTY)
+        return DataDir(ABSENT)
     except OSError as error:
         return DataDir(UNREADABLE, reason=f"{error.filename or data_dir} cannot be read: {error.strerror}")
 
 
 def has_stored_keys(data_dir: str) -> bool:
-    """Returns whether a client has ever written to the directory's database, as far as the current user can see."""
+    """Returns whether the directory has a database that the current user can read, and that may hold keys.
+
+    That is any database on which etcd has started, even if no client has written to it.
+    """
     database = os.path.join(data_dir, "member", "snap", "db")
     return os.access(database, os.R_OK) and _has_data(database)
 
@@ -70,6 +75,7 @@ def is_locked(database: str) -> bool:
 
 
 def is_in_use(data_dir: str) -> bool:
+    """Returns whether an etcd process has the database in this data directory open."""
     return is_locked(os.path.join(data_dir, "member", "snap", "db"))
 
 

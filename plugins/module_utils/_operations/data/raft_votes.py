@@ -1,7 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks the lost votes in a member's database against the snapshot and the WAL, from which Raft takes its voters.
+"""Finds the voting members that Raft treats as learners, from a member's raft snapshot and WAL.
+
+Raft takes its voters from these files, so they confirm or dismiss what the database's `confState` suggests.
 
 Before 3.7, etcd only writes `confState` to the database, and never reads it. After a snapshot from the leader, it can
 write an older value into the new database (etcd 3.6.14 server/storage/hooks.go, which applySnapshot does not reset).

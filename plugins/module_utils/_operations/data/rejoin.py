@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Prepares a data directory so that etcd joins a cluster, whatever its initial-cluster settings are.
 
-etcd reads those settings only if it has no file named *.wal (server/storage/wal/util.go Exist). From the fence until
-the new WAL, there always is one, so a start at any time cannot bootstrap a cluster.
+etcd reads those settings only if it has no file named *.wal (server/storage/wal/util.go Exist). A placeholder with
+such a name, the fence, exists until the new WAL replaces it, so a start at any time cannot bootstrap a cluster.
 """
 
 from __future__ import annotations
@@ -84,6 +84,7 @@ class Rejoin(t.NamedTuple):
         restore_contexts([path])
 
     def _set_owner(self, path: str) -> None:
+        """Gives a file or directory to etcd's user. Does nothing unless this process runs as root."""
         if os.geteuid() == 0:
             os.lchown(path, *self._owner())
 

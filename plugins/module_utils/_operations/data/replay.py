@@ -100,7 +100,7 @@ def _replay_bases(data_dir: str, directory: DataDirectory) -> list[_Base]:
     for name in filter(_RECEIVED.fullmatch, _snap_names(data_dir)):
         path = os.path.join(os.path.dirname(database_path(data_dir)), name)
         content, received = inspect_database(path, counts_keys=True)
-        # It may conflict with the uncommitted entries that would follow it.
+        # A received database may conflict with the uncommitted entries that would follow it.
         is_ambiguous = (directory.known_commit or 0) < (received.consistent_index or 0) < (directory.last_index or 0)
         if content and not received.damaged and not is_ambiguous:
             bases.append(_base_of(path, content))
@@ -108,6 +108,7 @@ def _replay_bases(data_dir: str, directory: DataDirectory) -> list[_Base]:
 
 
 def _base_of(path: str, content: DatabaseContent) -> _Base:
+    """Describes the database at `path` as the starting point of a WAL replay."""
     members = content.known_members or _Base().members
     return _Base(path, content.consistent_index or 0, content.term or 0, content.revision, members)
 

@@ -67,7 +67,10 @@ class Keyspace:
             yield batch
 
     def shrink(self, rejected: t.Sequence[Record], code: str) -> None:
-        """Lowers the limit on keys or bytes that a rejected batch of several keys has exceeded to half that batch."""
+        """Limits later batches to half of a batch of several keys that etcd has rejected.
+
+        The error `code` says whether the number of keys or the size in bytes was too large.
+        """
         if code == errors.TOO_MANY_OPS:
             self._max_keys = len(rejected) // 2
         else:
@@ -88,10 +91,13 @@ class Keyspace:
                 return comparisons
             # The cluster's values may be too large for one response. Any other error occurs again.
             return list(map(self._compare_one, batch))
-        return [
-            Live(stored[key].mod_revision, stored[key].value == value) if key in stored else Live()
-            for key, value, _lease, _revision in batch
-        ]
+        comparisons = []
+        for key, value, _lease, _revision in batch:
+            if key in stored:
+                comparisons.append(Live(stored[key].mod_revision, stored[key].value == value))
+            else:
+                comparisons.append(Live())
+        return comparisons
 
     def read(self, key: bytes) -> bytes | None:
         """Returns the value of a key, or None if the key does not exist."""
@@ -134,6 +140,7 @@ class Keyspace:
         return Live(stored.mod_revision, result.succeeded)
 
     def _is_lease_gone(self, lease: int) -> bool:
+        """Returns whether a lease no longer exists in the cluster; False for 0, which means no lease."""
         return lease != 0 and not self._send(lambda endpoint: endpoint.lease_exists(lease))
 
     def _txn(self, request: dict[str, t.Any]) -> TxnResult:
@@ -154,6 +161,7 @@ class Keyspace:
             self.cluster = self._await_quorum()
 
     def _endpoint(self) -> Endpoint:
+        """Returns the endpoint of a voting member, preferably the leader."""
         # With quorum, a voting member responds.
         return t.cast("Endpoint", self._pool.voter_endpoint(self.cluster))
 

@@ -117,7 +117,8 @@ class PlanReview:
         if outcome == rules.DIFFERENT:
             return rules.TERMINATING
         if metadata.may_have_owners:
-            self._owned.add(parts.root.hex() if parts else "", record.key)
+            root = parts.root.hex() if parts else ""
+            self._owned.add(root, record.key)
         return outcome
 
     def check_containers(self) -> Refusal | None:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part of a backup that a search in the WAL needs. It is sent to the host instead of the backup."""
+"""Summarizes a backup for a search for deleted keys in the WAL. The host gets this summary instead of the backup."""
 
 from __future__ import annotations
 

@@ -52,9 +52,8 @@ class Writer:
 
         Overwrites no value that is newer than `backup_revision`, if that is given.
         """
-        for batch in self._keyspace.batches(
-            self._skip_newer_than_backup(records, backup_revision), is_attached=may_have_owners
-        ):
+        writable = self._skip_newer_than_backup(records, backup_revision)
+        for batch in self._keyspace.batches(writable, is_attached=may_have_owners):
             remaining = batch
             while remaining:
                 remaining = self._try_write(remaining)
@@ -90,7 +89,10 @@ class Writer:
         return self._write_first_half(batch, rules.CHANGED_SINCE_PLAN)
 
     def _write_first_half(self, batch: list[Record], outcome: str) -> list[Record]:
-        """Writes the first half of a rejected batch, and returns the second. A single key gets the outcome."""
+        """Writes the first half of a batch that etcd has rejected, and returns the second half.
+
+        A batch of one key cannot be split, so that key is counted under `outcome` and is not written.
+        """
         if len(batch) == 1:
             self.tally.add(outcome, batch[0].key)
             return []
@@ -112,7 +114,9 @@ class Writer:
         return remaining
 
     def _count_written(self, record: Record) -> None:
-        self.tally.add(rules.OVERWRITE if record.mod_revision else rules.CREATE, record.key)
+        """Counts a written key as overwritten if it existed when the restore was planned, or else as created."""
+        outcome = rules.OVERWRITE if record.mod_revision else rules.CREATE
+        self.tally.add(outcome, record.key)
 
     def _read_back(self, batch: list[Record], revision: int) -> None:
         """Counts a batch as written at `revision`, and verifies it by reading it again.

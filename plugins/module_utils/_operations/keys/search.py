@@ -90,7 +90,10 @@ def _deletion_periods(archived: Archived, deletions: t.Sequence[DeletionData]) -
 
 
 def _without_value(logged: LoggedWrite) -> Write:
-    """Converts a logged write to one that has no value, but says whether that was a (terminating) Kubernetes object."""
+    """Converts a WAL write to a summary without its value.
+
+    For a put, the summary says whether the value is a Kubernetes object, and whether that is marked for deletion.
+    """
     if logged.value is None:
         return Write(logged.entry, logged.user, logged.key, logged.range_end)
     return Write(

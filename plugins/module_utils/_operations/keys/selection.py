@@ -27,7 +27,11 @@ _SPACE_CHECK_BYTES = 8 * 1024 * 1024
 
 
 class Selected(t.NamedTuple):
-    """The result of selecting keys: warnings about unmatched patterns, and the source's kube-controller-managers."""
+    """The result of selecting the keys to restore from a database.
+
+    warnings: about the patterns that match no key.
+    managers: the holder of kube-controller-manager's lease in that database, by hexadecimal Kubernetes key prefix.
+    """
 
     warnings: list[str]
     managers: Managers

@@ -64,6 +64,7 @@ class Sorter:
             self._flush()
 
     def sorted(self) -> t.Iterator[Record]:
+        """Returns an iterator over all added records in order. It closes the files, so it can be used only once."""
         self._flush()
         return self._merge(len(self._runs))
 
@@ -72,7 +73,10 @@ class Sorter:
             file.close()
 
     def _flush(self) -> None:
-        """Writes the buffered records as a sorted run, and merges the newest runs once enough have the same level."""
+        """Sorts the buffered records into a new temporary file, called a run.
+
+        Whenever _MAX_RUNS runs have been through the same number of merges, they are merged into one.
+        """
         self._runs.append((0, self._write_run(sorted(self._buffer, key=self._order))))
         self._buffer = []
         self._buffered_bytes = 0

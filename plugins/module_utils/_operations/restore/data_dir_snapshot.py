@@ -184,7 +184,7 @@ def _copy_consistently(member: StoppedMember, copy: str, inspect: t.Callable[[],
     """
     work = os.path.dirname(copy)
     for _attempt in range(_COPY_ATTEMPTS):
-        # A run that was killed may have left it behind.
+        # A run that was killed may have left the working directory behind.
         shutil.rmtree(work, ignore_errors=True)
         # These errors mean that a running member has changed its files since the inspection.
         with etcd_locked_out(member.data_dir), contextlib.suppress(InvalidDatabase, Unreadable):
@@ -205,11 +205,13 @@ def _convert_to_snapshot(database: str, source: _Source) -> Snapshot:
     """Appends a checksum to the copied database, verifies it, and describes it as a snapshot of the source cluster."""
     directory = source.found
     local_member = source.local_member
+    cluster_id = hex_id(directory.cluster_id) if directory.cluster_id else None
+    member_name = local_member.name if local_member else None
     checksum = append_checksum(database)
     with open(database, "rb") as file:
         return verify_contents(database, file.fileno(), checksum)._replace(
-            cluster_id=hex_id(directory.cluster_id) if directory.cluster_id else None,
-            member=local_member.name if local_member else None,
+            cluster_id=cluster_id,
+            member=member_name,
             # The copy itself lists only the local member.
             members=directory.newest_members,
             taken_at=time_text(time.time()),

@@ -62,6 +62,7 @@ class Layout(t.NamedTuple):
 
 
 def resolve_layout(data_dir: str, wal_dir: str) -> Layout:
+    """Returns a member's directories, both as given and with symbolic links resolved."""
     return Layout(data_dir, wal_dir, *real_directories(data_dir, wal_dir))
 
 
@@ -126,6 +127,7 @@ def _has_only_other_files(wal: str) -> bool:
 
 
 def _contains(directory: str, path: str) -> bool:
+    """Returns whether `path` is the directory itself or lies below it."""
     return os.path.commonpath((directory, path)) == directory
 
 

@@ -16,7 +16,7 @@ from .member_logs import Paths
 
 
 class Archived(t.NamedTuple):
-    """A bundle of increments, with the index and the digest of the archive's last write."""
+    """The path of a tar file with archived WAL entries, and the index and digest of the archive's last write."""
 
     path: str
     last_index: int

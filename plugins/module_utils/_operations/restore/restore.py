@@ -84,7 +84,10 @@ def stage(request: RestoreRequest, check: bool = False) -> RestoreResult:
 
 
 def restore(request: RestoreRequest, check: bool = False) -> RestoreResult:
-    """Stages the new data and moves it into place, unless it is there. Raises Refused, OSError."""
+    """Replaces a stopped member's data with the restored snapshot, unless that has already been done.
+
+    With `check`, changes nothing. Raises Refused and OSError.
+    """
     layout = request.layout
     existing = inspect_data_dir(layout.data_dir, layout.wal_dir)
     if request.is_restored_in(existing):

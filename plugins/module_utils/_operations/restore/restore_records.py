@@ -24,12 +24,12 @@ _FORMAT = StoredFormat(
 
 
 def record_file(directory: str, record: RestoreRecord) -> dict[str, str]:
-    """Returns the path and the content of the record's file."""
+    """Returns the path and the JSON content of the file in which a host records a staged restore."""
     return {"path": f"{directory}/{record['cluster_id']}.json", "content": _FORMAT.encode(record)}
 
 
 def read_records(directory: str) -> tuple[list[RestoreRecord], list[str]]:
-    """Returns the records, the newest first, and a warning for each unusable one. Raises OSError."""
+    """Returns a host's restore records, the newest first, and a warning for each unusable file. Raises OSError."""
     records = []
     warnings = []
     for path in sorted(Path(directory).glob("*.json"), key=lambda path: path.lstat().st_mtime, reverse=True):
