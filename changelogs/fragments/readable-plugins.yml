@@ -5,3 +5,5 @@ minor_changes:
 bugfixes:
   - etcd_alarm, etcd_defrag, maintain - no longer fail with a ``TypeError`` on hosts with Python 3.8.
   - etcd_cluster role - the largest key prefixes of a full database include the keys from before a restore.
+  - etcd_cluster role, etcd_backup, etcd_snapshot - compare the history of a restored cluster with a backup even if all
+    of its keys have been rewritten. Retention kept too many backups, and a replay omitted this comparison.

@@ -42,6 +42,11 @@ class _History(Database):
             return iter(())
         return self._descend(root, last, 0)
 
+    def key_values(self) -> t.Iterator[bytes]:
+        """Yields the encoded KeyValue message of each put, the newest first."""
+        # A restore that bumps the revision writes an empty record.
+        return (value for _key, value in self.puts(b"\xff") if value)
+
     def _descend(self, page: Page, last: bytes, depth: int) -> t.Iterator[tuple[bytes, bytes]]:
         """Yields the puts below a page whose revision keys are at most `last`, the newest first."""
         if depth > _MAX_DEPTH:
@@ -67,8 +72,7 @@ def newest_puts(read_at: ReadAt, count: int) -> list[Fields]:
 
     Raises InvalidDatabase and ValueError.
     """
-    # A restore that bumps the revision writes an empty record.
-    records = (value for _key, value in _History(read_at).puts(b"\xff") if value)
+    records = _History(read_at).key_values()
     try:
         return [decode("KeyValue", value) for value in itertools.islice(records, count)]
     except _TooLarge:
@@ -114,7 +118,7 @@ def _sample_creation(history: _History, revision: int) -> str:
 
     This works even if every key was written again since, because a record still states when its key was created.
     """
-    for _key, value in itertools.islice(history.puts(b"\xff"), _SAMPLE_RECORDS):
+    for value in itertools.islice(history.key_values(), _SAMPLE_RECORDS):
         _name, create_revision = _key_and_create_revision(value)
         if create_revision <= revision:
             return _creation_digest(value)
@@ -138,7 +142,7 @@ def lacks_sample(older: ReadAt, sample: HistorySample) -> bool:
             if found_key != key and (sample.compacted >= compacted or _main_revision(key) > compacted):
                 return True
         if sample.creation:
-            return all(_creation_digest(value) != sample.creation for _key, value in history.puts(b"\xff"))
+            return all(_creation_digest(value) != sample.creation for value in history.key_values())
     return False
 
 
