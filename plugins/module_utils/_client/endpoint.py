@@ -65,7 +65,7 @@ class KeyValue(t.NamedTuple):
 
 
 class TxnResult(t.NamedTuple):
-    """The response to a transaction. `found` has the keys that it has read and that exist."""
+    """The response to a transaction. `found` has the value and revision of each existing key that it has read."""
 
     succeeded: bool
     revision: int
@@ -197,7 +197,7 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def lease_grant(self, lease_id: int, ttl: int, timeout: float | None = None) -> int:
-        """Grants a lease with the given ID. `ttl` is in seconds.
+        """Grants a lease with the given ID for `ttl` seconds, and returns the ID.
 
         Raises LEASE_EXISTS if the ID is in use. Changes neither keys nor the revision.
         """

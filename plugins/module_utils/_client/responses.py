@@ -60,6 +60,7 @@ def status(response: Fields) -> Status:
 
 
 def _downgrade_target(info: Fields) -> str:
+    """Returns the target version in the `downgradeInfo` of a status; empty unless a downgrade is enabled."""
     return _bounded_text(info.get("targetVersion", "")) if info.get("enabled") else ""
 
 
@@ -101,10 +102,12 @@ def keyspace_hash(response: Fields) -> KeyspaceHash:
 
 
 def count(response: Fields) -> int:
+    """Returns the number of keys that a Range response reports."""
     return _int_field(response, "count")
 
 
 def txn(response: Fields) -> TxnResult:
+    """Parses a Txn response, including the keys that its range operations have read."""
     key_values = {}
     for operation in response.get("responses") or ():
         for fields in operation.get("response_range", {}).get("kvs") or ():

@@ -94,16 +94,16 @@ _OUTCOME_UNKNOWN = frozenset((errors.TIMEOUT, errors.REQUEST_TIMED_OUT, errors.S
 
 def code_of(grpc_code: int, message: str) -> str:
     """Returns the collection's error code for an error response from etcd; `server_error` if it is not recognized."""
-    bare = message.strip()
+    unprefixed = message.strip()
     for prefix in ("etcdserver: ", "auth: "):
-        if bare.startswith(prefix):
-            bare = bare[len(prefix) :]
-    if bare.startswith("request timed out"):
+        if unprefixed.startswith(prefix):
+            unprefixed = unprefixed[len(prefix) :]
+    if unprefixed.startswith("request timed out"):
         return errors.REQUEST_TIMED_OUT
     # gRPC has its own limit for a request or a response.
-    if "message larger than max" in bare:
+    if "message larger than max" in unprefixed:
         return errors.TOO_LARGE
-    return _BY_MESSAGE.get(bare) or _BY_GRPC_CODE.get(grpc_code, errors.SERVER_ERROR)
+    return _BY_MESSAGE.get(unprefixed) or _BY_GRPC_CODE.get(grpc_code, errors.SERVER_ERROR)
 
 
 def from_status(attempt: str, endpoint: str, grpc_code: int, message: str) -> errors.EtcdError:

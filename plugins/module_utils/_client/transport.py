@@ -23,7 +23,7 @@ SERVER_TIMEOUT_FRACTION = 0.95
 
 
 class Transport(abc.ABC):
-    """Sends calls to one endpoint.
+    """The interface through which calls reach one etcd endpoint, over the JSON gateway or gRPC.
 
     Requests and responses are dictionaries keyed by the field names in rpc.proto. Bytes fields are `bytes`, fields with
     a zero value may be missing, 64-bit integers may be decimal strings, and enums are given by name.

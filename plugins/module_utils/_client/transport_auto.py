@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Uses the gateway where it is available, and the built-in gRPC client otherwise."""
+"""The transport `auto`, which uses etcd's JSON gateway if it is available, and otherwise the built-in gRPC client."""
 
 from __future__ import annotations
 
@@ -37,6 +37,7 @@ class AutoTransport(Transport):
         self._has_responded = False
 
     def unary(self, rpc: rpcs.Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
+        """Sends one call and returns its response. A write is sent only once etcd has responded over one protocol."""
         if not (rpc.is_read or self._has_responded):
             self._select_protocol(rpc, deadline)
         try:

@@ -233,6 +233,7 @@ class TransportEndpoint(Endpoint):
         return min(deadline, self.overall_deadline)
 
     def _call(self, rpc: rpcs.Rpc, request: Fields, deadline: float, parser: t.Callable[[Fields], Value]) -> Value:
+        """Sends a call, and returns the response as `parser` converts it."""
         return responses.parse(rpc, self.url, self._answer(rpc, request, deadline), parser)
 
     def _answer(self, rpc: rpcs.Rpc, request: Fields, deadline: float) -> Fields:

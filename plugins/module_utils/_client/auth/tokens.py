@@ -48,10 +48,11 @@ class Tokens:
         self._own_token: str | None = None
 
     def call(self, rpc: rpcs.Rpc, request: Fields, deadline: float) -> Fields:
+        """Sends a unary call as the connection's user, and returns the unparsed response."""
         return self.attempt(rpc, deadline, lambda token: self._transport.unary(rpc, request, deadline, token))
 
     def attempt(self, rpc: rpcs.Rpc, deadline: float, send: t.Callable[[str | None], Result]) -> Result:
-        """Sends a call, and retries it once with a new token if the server requires one."""
+        """Returns the result of `send(token)`. Logs in and retries once if etcd requires a new auth token."""
         token = self._current_token(rpc, deadline)
         try:
             return self._send_with_token(rpc, send, deadline, token)
@@ -88,7 +89,7 @@ class Tokens:
             time.sleep(_RETRY_SECONDS)
 
     def register_voter(self) -> None:
-        """Records that this endpoint is a voter and can issue tokens."""
+        """Records, if there has been a login, that this endpoint is a voter that can issue tokens for learners."""
         if self.login.token is not None:
             self.login.add_voter(self._url, self._log_in_separately)
 

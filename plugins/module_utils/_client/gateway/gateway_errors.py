@@ -32,7 +32,7 @@ _USE_GRPC = "Use transport auto, which falls back to gRPC."
 
 
 def transport_error(rpc: Rpc, url: str, error: Exception) -> errors.EtcdError:
-    """Returns the error for a request that failed before the response was complete."""
+    """Converts a timeout, a lost connection or an invalid HTTP response from etcd's JSON gateway to an EtcdError."""
     if isinstance(error, TIMED_OUT):
         return call_error(errors.TIMEOUT, rpc, url, "connected, but timed out waiting for a complete response")
     if isinstance(error, NotHttp):
@@ -68,7 +68,7 @@ def json_response_error(rpc: Rpc, address: Address, fields: Fields) -> errors.Et
 
 
 def non_json_response_error(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.EtcdError:
-    """Returns the error for a response that is not JSON."""
+    """Returns an EtcdError with the likely reason why a request to etcd's gateway got a response that is not JSON."""
     message = content[:_MAX_MESSAGE_LENGTH].decode("utf-8", "replace").strip()
     if response.status == 404 and message == NOT_FOUND:
         return _unimplemented_error(rpc, url, message)

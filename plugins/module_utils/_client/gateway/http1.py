@@ -27,7 +27,7 @@ class NotHttp(Exception):
 
 
 class Response:
-    """A response whose body has not been read yet. Header names are lowercase."""
+    """An HTTP response whose body has not been read yet. Header names are lowercase."""
 
     def __init__(self, source: HttpConnection, status: int, reason: str, headers: dict[str, str]) -> None:
         self.status = status
@@ -75,7 +75,7 @@ class HttpConnection:
     def exchange(self, method: str, path: str, headers: dict[str, str], body: bytes | None = None) -> Response:
         """Sends a request and reads the response headers. Raises OSError (including socket.timeout) and NotHttp."""
         lines = [f"{method} {path} HTTP/1.1", "Host: " + self._host]
-        lines += ["{}: {}".format(*header) for header in headers.items()]
+        lines += [f"{name}: {value}" for name, value in headers.items()]
         if body is not None:
             lines.append(f"Content-Length: {len(body)}")
         self._sock.settimeout(seconds_until(self.deadline))
@@ -87,6 +87,7 @@ class HttpConnection:
         self._sock.close()
 
     def read_into(self, buffer: memoryview) -> int:
+        """Receives bytes from the socket by the deadline, and returns their number; 0 if the server has closed it."""
         self._sock.settimeout(seconds_until(self.deadline))
         count = self._sock.recv_into(buffer)
         self.has_responded = self.has_responded or count > 0
@@ -105,6 +106,7 @@ class HttpConnection:
             pass
 
     def read_exactly(self, size: int) -> t.Iterator[bytes]:
+        """Yields the next `size` bytes of the response, in chunks."""
         while size:
             chunk = self._reader.read1(min(size, _CHUNK_BYTES))
             if not chunk:
@@ -127,6 +129,7 @@ class HttpConnection:
         return Response(self, status, reason, headers)
 
     def _read_status_line(self) -> tuple[int, str]:
+        """Reads the first line of a response, and returns its status code and reason phrase."""
         line = self._read_line()
         version, _space, rest = line.partition(" ")
         status, _space, reason = rest.partition(" ")

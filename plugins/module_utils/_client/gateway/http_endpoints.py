@@ -61,7 +61,10 @@ def fetch_health(url: str, connection: Connection, timeout: float) -> EndpointHe
 
 
 def fetch_metrics(url: str, connection: Connection, timeout: float, with_version: bool = True) -> EndpointMetrics:
-    """Reads the metrics that a member's status lacks, within `timeout` seconds. Raises EtcdError."""
+    """Reads a member's quota, feature gates, latencies and other values from /metrics. Raises EtcdError.
+
+    With `with_version`, also reads the cluster version from /version. `timeout` limits both requests together.
+    """
     with HttpSession(url, connection, timeout) as session:
         content = session.read("/metrics")
         cluster_version = _cluster_version(session) if with_version else ""

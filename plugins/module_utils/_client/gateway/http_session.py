@@ -26,7 +26,7 @@ MAX_MESSAGE_LENGTH = 2000
 
 
 class HttpSession:
-    """Sends sequential GET requests to one endpoint, over a persistent connection and with a shared deadline."""
+    """A series of GET requests to one endpoint, over a persistent connection and with a shared deadline."""
 
     def __init__(self, url: str, connection: Connection, timeout: float) -> None:
         self._url = url
@@ -53,10 +53,14 @@ class HttpSession:
         return document
 
     def text(self, path: str) -> str:
+        """Fetches a path, and returns the start of the response body as text. Raises EtcdError."""
         return self.read(path)[:MAX_MESSAGE_LENGTH].decode("utf-8", "replace")
 
     def read(self, path: str) -> bytes:
-        """Sends a GET request and returns the response body; empty if this etcd release does not serve the path."""
+        """Sends a GET request and returns the response body. Raises EtcdError.
+
+        The result is empty unless the status is 200 or 503, for example if this etcd release does not serve the path.
+        """
         try:
             response = self._open().exchange("GET", path, {"Accept": "*/*"})
             content = response.read(_MAX_BODY_BYTES)

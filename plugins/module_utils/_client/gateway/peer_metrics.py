@@ -23,9 +23,9 @@ _PEER_METRIC = re.compile(
 
 
 def fetch_raft_metrics(url: str, connection: Connection, member_id: int, timeout: float) -> RaftMetrics:
-    """Reads the member's metrics about its role and its peers. Raises EtcdError.
+    """Reads from /metrics whether a member is a learner, and its traffic counters for each peer. Raises EtcdError.
 
-    Empty if another member responds, as behind a load balancer, or if the release has no such metrics.
+    The result is empty if another member responds, as behind a load balancer, or if the release has no such metrics.
     """
     with HttpSession(url, connection, timeout) as session:
         content = session.read("/metrics")
@@ -41,6 +41,7 @@ def fetch_raft_metrics(url: str, connection: Connection, member_id: int, timeout
 
 
 def _counters(values: t.Mapping[bytes, float]) -> PeerCounters:
+    """Returns the counters for one peer, given its `etcd_network_*` metrics by name without that prefix."""
     return PeerCounters(
         is_active=values.get(b"active_peers", 0) > 0,
         samples=int(values.get(b"peer_round_trip_time_seconds_count", 0)),

@@ -33,7 +33,7 @@ _PREFIXES = ("/v3", "/v3beta")
 
 
 class GatewayTransport(Transport):
-    """Sends calls over one persistent HTTP/1.1 connection. Not thread-safe."""
+    """A transport to etcd's JSON gateway, over one persistent HTTP/1.1 connection. Not thread-safe."""
 
     def __init__(self, address: Address, connection: Connection) -> None:
         self.url = address.url
@@ -69,6 +69,7 @@ class GatewayTransport(Transport):
             self._http = None
 
     def _headers(self, rpc: Rpc, token: str | None, seconds: float) -> dict[str, str]:
+        """Returns the HTTP headers of a gateway call. `seconds` is the time limit for the server."""
         # Without Accept, etcd would derive the user from the gateway's own certificate (etcd server/auth/store.go
         # AuthInfoFromTLS).
         headers = {
@@ -116,7 +117,7 @@ class GatewayTransport(Transport):
         return content
 
     def _run_io(self, rpc: Rpc, read: t.Callable[[], t.Any]) -> t.Any:
-        """Runs one I/O step. On failure, closes the connection and raises EtcdError."""
+        """Returns the result of the socket operation `read`. On failure, closes the connection and raises EtcdError."""
         try:
             return read()
         except (OSError, NotHttp) as error:

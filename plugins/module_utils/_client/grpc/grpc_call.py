@@ -76,6 +76,7 @@ class GrpcCall:
         self._check_status(has_message)
 
     def _headers(self, token: str | None, timeout: float | None) -> t.Iterator[tuple[str, str]]:
+        """Yields the name and value of each HTTP/2 request header. `timeout` is the server's limit, in seconds."""
         yield ":method", "POST"
         yield ":scheme", self._address.scheme
         yield ":path", self._rpc.grpc_path
@@ -129,12 +130,13 @@ class GrpcCall:
 
 
 def _messages(chunks: t.Iterable[bytes]) -> t.Iterator[bytes]:
-    """Splits the response body into messages. Compression is not negotiated, so a compressed message is invalid."""
+    """Yields the length-prefixed gRPC messages in a response body that arrives in arbitrary chunks."""
     buffer = bytearray()
     for chunk in chunks:
         buffer += chunk
         while len(buffer) >= _PREFIX_BYTES:
             end = _PREFIX_BYTES + int.from_bytes(buffer[1:_PREFIX_BYTES], "big")
+            # The first byte is the compression flag. Compression is not negotiated, so it must not be set.
             if buffer[0] or end > _MAX_MESSAGE_BYTES:
                 raise wire_format.Malformed("invalid gRPC message")
             if len(buffer) < end:

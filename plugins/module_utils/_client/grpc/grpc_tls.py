@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Maps the TLS options to gRPC, which supports neither `validate_certs` nor the system trust store."""
+"""Maps the TLS options to the grpc package, which can neither skip verification nor use the system trust store."""
 
 from __future__ import annotations
 

@@ -118,8 +118,10 @@ class Http2Call(io.RawIOBase):
                 self._parse_headers(flags, content)
             elif kind == _RESET:
                 raise Reset(int.from_bytes(content[:4], "big"))
-            elif kind in (_SETTINGS, _PING) and not flags & _ACK:
-                self._reply(_frame(kind, _ACK, 0, content if kind == _PING else b""))
+            elif kind == _SETTINGS and not flags & _ACK:
+                self._reply(_frame(_SETTINGS, _ACK, 0, b""))
+            elif kind == _PING and not flags & _ACK:
+                self._reply(_frame(_PING, _ACK, 0, content))
             if kind in (_DATA, _HEADERS) and flags & _END_STREAM:
                 return
             if self._unsent:
@@ -166,6 +168,7 @@ class Http2Call(io.RawIOBase):
         return content
 
     def _parse_headers(self, flags: int, content: bytes) -> None:
+        """Decodes the payload of a HEADERS frame into `self.headers`. Raises NotHttp2."""
         if not flags & _END_HEADERS:
             raise NotHttp2("headers span more than one frame")
         try:
@@ -187,6 +190,7 @@ class Http2Call(io.RawIOBase):
             self._consumed = 0
 
     def _reply(self, *frames: bytes) -> None:
+        """Sends frames while the response is being read, and ignores a closed connection."""
         # The server may close the connection as soon as it has sent the whole response.
         with contextlib.suppress(ConnectionError):
             self._send(*frames)
@@ -211,6 +215,7 @@ def is_server_preface(start: bytes) -> bool:
 
 
 def _without_padding(flags: int, content: bytes) -> bytes:
+    """Returns a frame's payload without its padding, whose length is in the first byte of a padded frame."""
     if not flags & _PADDED:
         return content
     if not content or content[0] >= len(content):

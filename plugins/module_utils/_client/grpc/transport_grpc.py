@@ -39,7 +39,7 @@ _NOT_HTTP2 = ("http1.x server", "http2 header with status", "Received http", "co
 
 
 class GrpcTransport(Transport):
-    """Sends calls over one gRPC channel, which is opened on first use and reopened after a lost connection."""
+    """A transport over one gRPC channel, which is opened on first use and reopened after a lost connection."""
 
     def __init__(self, address: Address, connection: Connection) -> None:
         """Imports etcd3 without connecting yet. Raises EtcdError `transport_unavailable` if the import fails."""
@@ -133,7 +133,7 @@ class GrpcTransport(Transport):
         return call_error(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response", server_message=message)
 
     def _transport_error(self, rpc: Rpc, message: str, deadline: float) -> errors.EtcdError:
-        """Diagnoses a failure with a direct connection, because gRPC gives little detail.
+        """Returns the error for a failed gRPC connection. gRPC gives little detail, so this connects again itself.
 
         May exceed the deadline by one second.
         """
@@ -210,6 +210,7 @@ def _import(url: str) -> tuple[t.Any, t.Any]:
 
 
 def _import_advice(error: Exception) -> str:
+    """Returns what the user should do after the import of etcd3 or grpc has failed with this error."""
     if isinstance(error, TypeError) and "Descriptors" in str(error):
         return (
             "Set PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION=python in the task's environment: protobuf was loaded before "

@@ -40,6 +40,7 @@ class Http2Transport(Transport):
             call = GrpcCall(rpc, self._address, self._connection, sock, deadline)
             timeout = (deadline - time.monotonic()) * SERVER_TIMEOUT_FRACTION
             try:
+                # A second message is enough to show that the response is not unary.
                 messages = list(itertools.islice(call.responses(request, token, timeout), 2))
             except TIMED_OUT as error:
                 raise call_error(errors.TIMEOUT, rpc, self.url, "timed out waiting for a response") from error

@@ -58,9 +58,10 @@ def seconds_until(deadline: float) -> float:
 def open_tcp(
     host: str, port: int, deadline: float, own_listener: t.Callable[[str], str] | None = None
 ) -> socket.socket:
-    """Connects to the first reachable address of `host`. Raises OSError, including socket.timeout.
+    """Connects to the first reachable IP address of `host`. Raises OSError, including socket.timeout.
 
-    If `own_listener` maps an address of `host` to a listen address, the connection goes from the former to the latter.
+    `own_listener` is for connections to this host itself. It receives each resolved address, and may return a local
+    listen address. The socket is then bound to the resolved address, and connects to the listen address instead.
     Otherwise the kernel chooses the source address.
     """
     addresses = resolve(host, port, deadline)

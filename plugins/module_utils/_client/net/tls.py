@@ -61,7 +61,8 @@ def read_pem(path: str, option: str, kind: str) -> list[pem.Block]:
             return pem.certificates(data)
         return required_blocks(data, kind)
     except pem.PemError as error:
-        next_step = _option_advice(option, _PEM_KEY if kind == KEY else _PEM_CERTIFICATES)
+        wanted = _PEM_KEY if kind == KEY else _PEM_CERTIFICATES
+        next_step = _option_advice(option, wanted)
         raise TlsSettingsError(f"{_FILES[option]} {path} {error}", next_step) from error
 
 
@@ -91,6 +92,7 @@ def client_context(connection: Connection) -> ssl.SSLContext:
 
 
 def _load_trusted_cas(context: ssl.SSLContext, connection: Connection) -> None:
+    """Makes the context trust `ca_cert`, or else the system's CAs if it verifies servers. Raises TlsSettingsError."""
     if connection.ca_cert is None:
         if connection.validate_certs:
             context.load_default_certs(ssl.Purpose.SERVER_AUTH)
@@ -106,6 +108,7 @@ def _load_trusted_cas(context: ssl.SSLContext, connection: Connection) -> None:
 
 
 def _load_client_cert(context: ssl.SSLContext, connection: Connection) -> None:
+    """Loads the connection's client certificate and key, if any. Without `client_key`, one file must have both."""
     certificate = connection.client_cert
     key = connection.client_key
     if certificate is None and key is None:

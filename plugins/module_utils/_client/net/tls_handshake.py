@@ -27,8 +27,8 @@ _REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
 class HandshakeResult:
     """The result of a TLS handshake with a URL.
 
-    `certificate` is the server's, or None if the handshake failed. `problem` is why the client certificate was not
-    accepted, and `untrusted` is why the server's was not. Both are empty on success.
+    `certificate` is the server's, or None if the handshake failed. `untrusted` is why the server's certificate failed
+    verification, and `problem` is any other failure, such as a rejected client certificate. Both are empty on success.
     """
 
     url: str
