@@ -19,7 +19,7 @@ import typing as t
 
 @contextlib.contextmanager
 def replacing(path: str, mode: int, suffix: str = ".new", keep_access: bool = False) -> t.Iterator[t.BinaryIO]:
-    """Yields a new file beside `path`, and renames it unless the block raises. A link is replaced, not followed.
+    """Yields a temporary file that atomically replaces `path` unless the block raises. A link is not followed.
 
     The umask applies to `mode`. With `keep_access`, an existing file keeps its owner, permissions and extended
     attributes instead. Raises OSError.
@@ -39,7 +39,10 @@ def replacing(path: str, mode: int, suffix: str = ".new", keep_access: bool = Fa
 
 
 def replace_file(path: str, text: str, mode: int, suffix: str = ".new", keep_access: bool = False) -> None:
-    """Replaces a file atomically with `text`. The other arguments are those of `replacing`. Raises OSError."""
+    """Replaces a file atomically with `text`, through a temporary file whose name ends with `suffix`. Raises OSError.
+
+    With `keep_access`, an existing file keeps its owner and permissions instead of getting `mode`.
+    """
     with replacing(path, mode, suffix, keep_access) as file:
         file.write(text.encode())
 

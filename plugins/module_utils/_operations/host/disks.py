@@ -43,7 +43,9 @@ def find_disks(data_dir: str, wal_dir: str = "") -> list[Disk]:
 
 
 def remove_leftovers(data_dir: str, check: bool) -> dict[str, int]:
-    """Deletes the copies of a running member's failed defragmentations, and returns their sizes. Raises OSError.
+    """Deletes the database copies that a running member's failed defragmentations have left, unless `check` is set.
+
+    Returns their sizes by path. Raises OSError.
 
     etcd locks a copy before it writes to it. It then closes the database, closes the copy and renames it (etcd
     server/storage/backend/backend.go defrag). So an unlocked copy is abandoned if the database is open afterwards.
@@ -73,11 +75,13 @@ def _measure_disk(directory: str, reported_path: str, is_root: bool) -> Disk:
     if is_root and _is_ext(path):
         # Only on these file systems can root use the blocks that are free but not available.
         usable_blocks = max(usable_blocks, usage.f_bfree - _EXT_INTERNAL_BLOCKS)
+    free_bytes = usable_blocks * usage.f_frsize if usage.f_blocks else None
+    free_inodes = usage.f_favail if usage.f_files else None
     return {
         "path": os.path.normpath(reported_path),
         "size": usage.f_blocks * usage.f_frsize or None,
-        "free": usable_blocks * usage.f_frsize if usage.f_blocks else None,
-        "free_inodes": usage.f_favail if usage.f_files else None,
+        "free": free_bytes,
+        "free_inodes": free_inodes,
         "read_only": bool(usage.f_flag & os.ST_RDONLY),
         "database_size": None,
         "leftovers": {},

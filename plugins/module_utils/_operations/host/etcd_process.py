@@ -19,7 +19,10 @@ _DATABASE = re.compile(r"(.*)/member/snap/db( [(]deleted[)])?")
 
 
 def launch_of(pid: int) -> Launch:
-    """Returns how a process was started. Raises FileNotFoundError if it has exited, or another OSError."""
+    """Returns a process's arguments, environment, working directory and mounts.
+
+    Raises FileNotFoundError if it has exited, or another OSError.
+    """
     variables = environment(pid)
     arguments = tuple(command_line(pid)[1:])
     directory = former_path(pid, "cwd")
@@ -60,7 +63,10 @@ def _etcd_pid_in_service(main_pid: int) -> int:
 
 
 def main_and_etcd_pids(main_pid: int) -> list[int]:
-    """Returns the PID of a service's main process, which may be a script, and then those of its etcd processes."""
+    """Returns the PID of a service's main process, which may be a script, and then those of its etcd processes.
+
+    A main process that is etcd itself can be listed twice.
+    """
     pids = [main_pid]
     for pid in pids_matching(is_server):
         with contextlib.suppress(OSError):

@@ -90,10 +90,8 @@ def expiring_in_file(name: str, path: str, within_days: float, now: float) -> li
     """
     file_name = path.rpartition("/")[2]
     try:
-        certificates = [
-            to_issued(certificate)
-            for certificate in read_certificates((read_text_if_exists(path) or "").encode("utf-8"))
-        ]
+        text = read_text_if_exists(path) or ""
+        certificates = [to_issued(certificate) for certificate in read_certificates(text.encode("utf-8"))]
     except InvalidCertificate:
         return []
     return [

@@ -34,7 +34,7 @@ class HostFileProblem(Exception):
 
 @dataclass(frozen=True)
 class Access:
-    """Owner and group, as names or numeric IDs, and permissions."""
+    """The owner and group of a file or directory, as names or numeric IDs, and its mode."""
 
     owner: str
     group: str
@@ -83,7 +83,7 @@ class Difference:
 def ensure_files(
     directories: t.Sequence[Directory], files: t.Sequence[File], check: bool = False, renames: t.Sequence[Rename] = ()
 ) -> tuple[Difference, ...]:
-    """Applies the desired state and returns the differences. With `check`, changes nothing.
+    """Creates or updates directories and files, and returns what differed. With `check`, changes nothing.
 
     All paths are inspected before the first change. All files are written under temporary names and then renamed in
     order, so that readers never see a partial file, and an adjacent key and certificate mismatch only briefly.
@@ -117,11 +117,12 @@ def _is_pending(rename: Rename) -> bool:
         return True
     if not os.path.lexists(rename.path):
         raise HostFileProblem(f"neither {rename.source} nor {rename.path} exists", "Copy the file to the host first")
-    # An earlier run has renamed it.
+    # An earlier run may have renamed the file.
     return False
 
 
 def _rename_diff(rename: Rename) -> Difference:
+    """Returns the diff entry for a file that is about to be moved into place."""
     before = "another file" if os.path.lexists(rename.path) else "absent"
     return Difference(rename.path, before, rename.source)
 

@@ -25,7 +25,7 @@ _CTR = ("ctr", "--namespace", "k8s.io", "images")
 
 
 def copy_binary(run: Runner, image: str, data_dir: str, dest: str) -> None:
-    """Copies the etcd binary to `dest` from the running member, or else from the local image. Raises EtcdError."""
+    """Copies the etcd binary to `dest` from the running member, or else from its container image. Raises EtcdError."""
     try:
         _write_binary(run, image, data_dir, dest)
     except OSError as error:

@@ -73,12 +73,13 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIM
         last_run["behind"] = is_behind(last_run, time.time())
     has_result = any(last_run.get(key) for key in ("newest", "succeeded_at", "skipped"))
     has_error = any(last_run.get(key) for key in _ERRORS)
+    is_bound_in_file = "\nBindsTo=" in read_text(timer_file)
+    # A run may have been interrupted between the correction of the file and its reload.
+    is_bound_until_reload = timer.needs_reload and bool(timer.property_value("BindsTo"))
     return {
         "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
         "enabled": timer.is_enabled,
-        # A run may have been interrupted between the correction of the file and its reload.
-        "starts_member": "\nBindsTo=" in read_text(timer_file)
-        or (timer.needs_reload and bool(timer.property_value("BindsTo"))),
+        "starts_member": is_bound_in_file or is_bound_until_reload,
         "late": time.time() > deadline,
         "working": has_result and not has_error,
         **last_run,

@@ -110,7 +110,7 @@ def _read_bytes(path: str) -> bytes:
 
 
 def read_proc(pid: int, read: t.Callable[[], Value]) -> Value:
-    """Calls `read` as the current user, then as the process owner if permission is denied.
+    """Returns the result of `read`, which reads /proc/PID. If permission is denied, retries as the process's owner.
 
     In a container, even root cannot read another user's process environment. If a process has capabilities, its owner
     cannot. Raises FileNotFoundError if the process has exited, whichever error the kernel reports for that.

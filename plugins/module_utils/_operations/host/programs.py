@@ -21,7 +21,7 @@ def search_path() -> str:
 
 
 def binary_version(run: Runner, binary: str) -> str:
-    """Returns the etcd version of a binary, such as 3.5.16; empty if the binary does not exist."""
+    """Returns the etcd version of a binary, such as 3.5.16; empty if it is missing, fails or prints no version."""
     code, output, _errors = run([binary, "--version"])
     words_after_label = output.partition("etcd Version:")[2].split()
     if code != 0 or not words_after_label:

@@ -37,9 +37,8 @@ def unpack(run: Runner, archive: str, directory: str) -> list[str]:
             for member in packed:
                 name = os.path.basename(member.name)
                 if member.isfile() and name in BINARIES and name not in names:
-                    _write_binary(
-                        t.cast("t.BinaryIO", packed.extractfile(member)), member.size, os.path.join(directory, name)
-                    )
+                    source = t.cast("t.BinaryIO", packed.extractfile(member))
+                    _write_binary(source, member.size, os.path.join(directory, name))
                     names.append(name)
     except (tarfile.TarError, EOFError, zlib.error) as error:
         raise HostFileProblem(f"The file is not an intact tar archive ({error})", "Use a release archive") from error

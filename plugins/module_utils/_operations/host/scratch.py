@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Temporary directories. One that a killed run left behind is removed by the next run."""
+"""Creates temporary directories with enough free space, and removes those that a killed run has left behind."""
 
 from __future__ import annotations
 

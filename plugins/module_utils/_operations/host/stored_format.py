@@ -20,9 +20,10 @@ Fields = t.Mapping[str, t.Any]
 
 
 class StoredFormat(t.NamedTuple):
-    """One kind of stored file. `version` is the version that this release writes, and the newest that it reads.
+    """The versioned format of one kind of JSON file that the collection stores.
 
-    `if_newer` and `if_unreadable` are the next steps of the two refusals.
+    `version` is the version that this release writes, and the newest that it reads. `if_newer` and `if_unreadable` tell
+    the user what to do about a file that has a newer version, or that cannot be read.
     """
 
     name: str
@@ -49,7 +50,7 @@ class StoredFormat(t.NamedTuple):
             raise self._unreadable_error(path, str(error)) from error
 
     def read(self, path: str, parse: t.Callable[[Fields], T]) -> T | None:
-        """Decodes a file, or returns None if it does not exist. Raises Refused."""
+        """Returns what `parse` makes of a JSON file's fields, or None if the file does not exist. Raises Refused."""
         try:
             with open(path, "rb") as file:
                 content = file.read()
@@ -97,5 +98,5 @@ def field(fields: Fields, name: str, kind: type, nullable: bool = False) -> t.An
 
 
 def warning_text(refusal: Refusal) -> str:
-    """Formats a refusal for a caller that reports it and continues."""
+    """Returns a refusal's code, message and next step as one warning, for a task that continues despite it."""
     return f"{refusal.code}: {refusal.message}. {wording(refusal.next_step, PLAYBOOK)}"

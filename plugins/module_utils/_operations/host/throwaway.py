@@ -45,7 +45,10 @@ class Throwaway:
         self._log = log
 
     def wait_until(self, pending: t.Callable[[], str], deadline: float) -> None:
-        """Polls `pending`, which describes the unfinished state, until it returns an empty string. Raises NotReady."""
+        """Polls `pending` until it returns an empty string instead of a description of what is unfinished.
+
+        Raises NotReady if the process exits first, or if the time.monotonic() deadline passes.
+        """
         while self.process.poll() is None:
             state = pending()
             if not state:
@@ -67,6 +70,7 @@ class Throwaway:
 
 
 def log_path(directory: str) -> str:
+    """Returns the file that receives the output of a temporary etcd that runs in this directory."""
     return os.path.join(directory, "log")
 
 
@@ -74,7 +78,7 @@ def log_path(directory: str) -> str:
 def run_throwaway(
     command: t.Sequence[str], directory: str, environment: t.Mapping[str, str], account: Account | None = None
 ) -> t.Iterator[Throwaway]:
-    """Runs the command in `directory`, and kills it on exit. Raises NotStarted.
+    """Starts a temporary etcd in `directory`, yields it, and kills it when the block ends. Raises NotStarted.
 
     The directory must be new and prepared by the caller. It is handed over to `account` with its direct contents.
     """
