@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Starts a member with its staged files, and rolls back if it fails to start."""
+"""Starts a member with the new files that were staged beside its current ones, and rolls back if that fails."""
 
 from __future__ import annotations
 
@@ -52,9 +52,9 @@ class Activation:
         self._unit = change.service
 
     def activate(self, peer_urls: t.Sequence[str]) -> bool:
-        """Makes all staged files live for the next start, and returns whether anything changed.
+        """Moves the member's staged files into place for its next start, and returns whether anything changed.
 
-        `peer_urls` are those in the member list; empty if they are unknown.
+        Also records what a rollback needs. `peer_urls` are those in the member list; empty if they are unknown.
         """
         change = self._change
         if not os.path.exists(change.record):
@@ -104,10 +104,10 @@ class Activation:
         return verb == "restart" or not service.pid or not service.is_enabled
 
     def commit(self, only: t.Container[str] | None) -> list[str]:
-        """Makes staged files live without a restart, deletes their previous versions, and returns the changed paths.
+        """Moves staged files into place without a restart, deletes their old versions, and returns the changed paths.
 
-        `only` limits this to some paths. A start in progress is verified first; with `only`, nothing is done during
-        one.
+        `only` limits this to some paths. If a start with new files is still unverified, it is finished and verified
+        first or, if `only` is given, nothing is done.
         """
         if self._change.phase == STARTING:
             if only is not None:
@@ -120,7 +120,11 @@ class Activation:
         return paths
 
     def resolve(self) -> None:
-        """Ends a change that failed or was interrupted. It is kept only if the member has started with it."""
+        """Cleans up after a replacement of the member's files that failed or was interrupted.
+
+        Restores the previous files if etcd has not restarted with the new ones and that is safe. Otherwise finishes the
+        start or the rollback that was in progress.
+        """
         change = self._change
         change.discard()
         if change.phase == STAGED:
@@ -139,7 +143,7 @@ class Activation:
             self._finish_start()
 
     def verify_start(self) -> None:
-        """Verifies that the process has the new settings, and that changed URLs lead to a listener."""
+        """Raises EtcdError unless etcd, after a start with new files, has their settings and serves its new URLs."""
         if self._change.phase != STARTING:
             return
         self._verify_settings()

@@ -22,7 +22,7 @@ Units = t.Dict[str, t.Dict[str, str]]
 
 
 def show_units(run: Runner, units: t.Sequence[str], properties: t.Sequence[str] = ()) -> Units:
-    """Returns each unit's state, file and further `properties`, by unit name. They are empty without systemd."""
+    """Returns each unit's state, file path and further `properties`, by unit name. Without systemd, a unit has none."""
     if not units:
         return {}
     names = ",".join((*_PROPERTIES, *properties))

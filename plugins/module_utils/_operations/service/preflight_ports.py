@@ -48,13 +48,15 @@ def check_ports(settings: t.Mapping[str, str], service_pid: t.Callable[[], int])
 def _bind_problem(address: ListenAddress, service_pid: t.Callable[[], int]) -> str:
     """Returns why an address cannot be bound; empty if it can, or if only the etcd service itself listens there."""
     is_ipv6 = socket.has_dualstack_ipv6() if address.is_wildcard else ":" in address.ip
+    family = socket.AF_INET6 if is_ipv6 else socket.AF_INET
+    host = "" if address.is_wildcard else address.ip
     try:
-        with socket.socket(socket.AF_INET6 if is_ipv6 else socket.AF_INET) as sock:
+        with socket.socket(family) as sock:
             # With SO_REUSEADDR and without listen(), the bind accepts no client and does not block a starting member.
             sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             if is_ipv6:
                 sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
-            sock.bind(("" if address.is_wildcard else address.ip, address.port))
+            sock.bind((host, address.port))
     except OverflowError:
         return "invalid port"
     except OSError as error:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Validates a candidate unit or calendar with systemd. The checks return warnings and raise PreflightFailed."""
+"""Validates a new unit file or timer schedule with systemd before it is installed."""
 
 from __future__ import annotations
 

@@ -44,7 +44,11 @@ Permissions = t.Dict[str, t.Tuple[str, str, int]]
 
 @dataclasses.dataclass
 class Previous:
-    """The state that a rollback restores. `binary` is the path of a binary that was replaced outside the change."""
+    """A member's state before its files were replaced, which a rollback restores.
+
+    `replaced` and `created` are the paths of the new files that did and did not exist before. `binary` is the path of a
+    binary that a package or a user has replaced.
+    """
 
     replaced: list[str] = dataclasses.field(default_factory=list)
     created: list[str] = dataclasses.field(default_factory=list)
@@ -75,7 +79,7 @@ class Change:
 
     @property
     def staged(self) -> dict[str, str]:
-        """The staged files by the live files that they replace, in the order of activation."""
+        """The hidden path of each new file that awaits activation, keyed by its destination, in activation order."""
         return {path: staged_path(path) for path in self.paths if os.path.exists(staged_path(path))}
 
     def stage(self, directories: t.Sequence[Directory], files: t.Sequence[File], binaries: t.Sequence[Rename]) -> None:
@@ -99,7 +103,10 @@ class Change:
         ensure_files((), [dataclasses.replace(file, path=staged_path(file.path)) for file in files])
 
     def activate(self, only: t.Container[str] | None = None) -> list[str]:
-        """Makes the staged files live, keeps the previous ones, and returns the paths that changed."""
+        """Moves the staged files into place, keeps the replaced ones for a rollback, and returns the changed paths.
+
+        Directories get their new owner and mode too, unless `only` limits the activation to some files.
+        """
         paths = [path for path in self.staged if only is None or path in only]
         directories = self.directories if only is None else {}
         if not paths and not directories:
@@ -152,7 +159,7 @@ class Change:
             rename(previous_path(path), path)
 
     def restore(self) -> None:
-        """Makes the previous files live again. Safe to repeat."""
+        """Puts back the replaced files and directory permissions, and deletes the added files. Safe to repeat."""
         for path in self.previous.replaced:
             with contextlib.suppress(FileNotFoundError):
                 os.rename(previous_path(path), path)
@@ -161,7 +168,7 @@ class Change:
         _set_permissions(self.previous.directories)
 
     def commit(self) -> None:
-        """Keeps the live files and deletes the previous ones."""
+        """Makes the files that are now in place final, by deleting the copies that were kept for a rollback."""
         if not os.path.exists(self.record):
             return
         for path in self.previous.replaced:
@@ -173,7 +180,7 @@ class Change:
             remove(self.record)
 
     def discard(self) -> None:
-        """Deletes the staged files, but keeps the previous files of an unverified activation."""
+        """Deletes the new files that were not moved into place yet. Keeps any copies that a rollback may still need."""
         staged_files = []
         for path in self.paths:
             staged_files += [staged_path(path), staged_path(path) + ".new"]
@@ -195,9 +202,10 @@ class Change:
 
 @contextlib.contextmanager
 def open_change(record: str, service: str, seconds: float) -> t.Iterator[Change]:
-    """Yields the change that is saved in the file `record`, or an empty one, while holding a lock.
+    """Yields the unfinished replacement of a member's files that the file `record` describes, or else a new one.
 
-    The task of a killed run may still be running, so this waits up to `seconds` for the lock.
+    Holds a lock on the record's directory, if that exists, because the task of a killed run may still be running. Waits
+    up to `seconds` for the lock.
     """
 
     def parse(fields: t.Mapping[str, t.Any]) -> Change:

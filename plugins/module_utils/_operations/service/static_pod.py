@@ -40,7 +40,10 @@ def _require_kubelet() -> None:
 
 
 class StaticPod:
-    """The pod of the etcd that uses `data_dir` or, without one, of an API server. Methods raise EtcdError, OSError."""
+    """A Kubernetes static pod: that of the etcd that uses `data_dir` or, if that is empty, of kube-apiserver.
+
+    Methods raise EtcdError and OSError.
+    """
 
     def __init__(self, manifest: str, data_dir: str = "") -> None:
         self._manifest = manifest
@@ -52,7 +55,8 @@ class StaticPod:
         pid = self._pid()
         is_enabled = os.path.exists(self._manifest)
         is_known = is_enabled or os.path.exists(self._parked)
-        return Service(is_known, is_enabled, "active" if pid else "inactive", pid)
+        state = "active" if pid else "inactive"
+        return Service(is_known, is_enabled, state, pid)
 
     def start(self, seconds: float) -> None:
         """Moves the manifest back into place if necessary, and waits until the kubelet has started the process."""
@@ -62,7 +66,7 @@ class StaticPod:
 
     def stop(self, seconds: float, _disable: bool = False, *, kill: bool = False) -> None:
         """Moves the manifest aside, and waits until the process has ended. The pod stays stopped after a reboot."""
-        # The process is never killed, because the kubelet could start it again.
+        # `kill` is ignored, because the kubelet could start a killed process again.
         del kill
         if os.path.exists(self._manifest):
             rename(self._manifest, self._parked)

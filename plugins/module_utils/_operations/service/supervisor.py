@@ -28,7 +28,8 @@ class Supervisor(t.Protocol):
     Methods raise EtcdError and OSError, and wait at most `seconds`.
     """
 
-    def find(self) -> Service: ...
+    def find(self) -> Service:
+        """Returns the current state of the unit or pod, including its PID."""
 
     def start(self, seconds: float) -> None:
         """Starts etcd without waiting until it is ready, which depends on the other members."""

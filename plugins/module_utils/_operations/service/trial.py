@@ -96,10 +96,9 @@ class _Trial:
             bad_settings = settings_named_in(failure.logged, settings)
         if not bad_settings:
             bad_settings = self._find_bad_settings(settings)
-        raise PreflightFailed(
-            f"a trial of etcd {self._version} with the new configuration failed: {failure}".rstrip("."),
-            correction_step(bad_settings) if bad_settings else failure.next_step,
-        )
+        message = f"a trial of etcd {self._version} with the new configuration failed: {failure}".rstrip(".")
+        next_step = correction_step(bad_settings) if bad_settings else failure.next_step
+        raise PreflightFailed(message, next_step)
 
     def _find_bad_settings(self, settings: t.Mapping[str, str]) -> list[str]:
         """Returns the settings that make the temporary etcd fail; empty if they cannot be identified.
@@ -143,7 +142,7 @@ class _Trial:
             variables = (word.partition("=") for word in service_values(self._candidate.unit, "Environment"))
             environment = {
                 **trial.environment,
-                # It decides which certificates and cipher suites Go accepts.
+                # GODEBUG decides which certificates and cipher suites Go accepts.
                 **{name: value for name, _equals, value in variables if name == "GODEBUG"},
                 "NOTIFY_SOCKET": notify.getsockname(),
             }
@@ -197,7 +196,10 @@ def _exit_cause(output: str) -> str:
 
 
 def _why_not_ready(etcd: Throwaway, notify: socket.socket) -> str:
-    """Returns an empty string if etcd has reported readiness on the socket, and otherwise the text for a timeout."""
+    """Returns an empty string if etcd has reported readiness on the socket, and otherwise the text for a timeout.
+
+    Raises NotReady if etcd floods its log.
+    """
     with contextlib.suppress(BlockingIOError):
         if b"READY=1" in notify.recv(4096):
             return ""

@@ -66,6 +66,7 @@ def is_unchanged_since_start(service: Service, trial: TrialInput) -> bool:
 
 
 def _require(condition: object) -> None:
+    """Abandons the proof that etcd's configuration is unchanged, by raising _Unproven, unless the condition holds."""
     if not condition:
         raise _Unproven
 
@@ -93,7 +94,8 @@ class _Proof:
         for address in listen_addresses(settings):
             # A listening socket outlives its address.
             if not address.is_wildcard:
-                with socket.socket(socket.AF_INET6 if ":" in address.ip else socket.AF_INET) as sock:
+                family = socket.AF_INET6 if ":" in address.ip else socket.AF_INET
+                with socket.socket(family) as sock:
                     sock.bind((address.ip, 0))
 
     def _check_unit(self) -> None:
@@ -186,6 +188,7 @@ class _Proof:
         return real_path
 
     def _predates_start(self, file: os.stat_result) -> bool:
+        """Returns whether a file's content and metadata were last changed before etcd started."""
         return file.st_ctime < self._started
 
     def _can_enter(self, directory: os.stat_result) -> bool:
@@ -205,10 +208,9 @@ def _start_time(service: Service) -> float:
     That is after ExecStartPre, whose chown sets the ctime of the keys.
     """
     started = time.time() - time.monotonic() + int(service.property_value("ExecMainStartTimestampMonotonic")) / 1e6
-    # The two differ if the clock was set, or the host suspended, since. File times then prove nothing.
-    _require(
-        time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(started)) in service.property_value("ExecMainStartTimestamp")
-    )
+    started_text = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(started))
+    # systemd's timestamp differs if the clock was set or the host was suspended since. File times then prove nothing.
+    _require(started_text in service.property_value("ExecMainStartTimestamp"))
     return started
 
 

@@ -67,7 +67,7 @@ def run_job(run: Runner, verb: str, unit: str, seconds: float, since: float) -> 
 
 
 def log_since(run: Runner, unit: str, since: float) -> list[str]:
-    """Returns the unit's log, without the shutdown of the process that ran at `since`."""
+    """Returns a unit's journal lines from the Unix time `since` on, without the old process's shutdown."""
     run(["timeout", "10", "journalctl", "--sync"])
     options = [f"--since=@{since:.3f}", f"--lines={_LOG_LINES}", "--output=cat", "--all", "--no-pager"]
     lines = run(["journalctl", f"--unit={unit}", *options])[1].splitlines()
