@@ -40,11 +40,14 @@ def reset_root_password(
 
 
 class _EnableAuthentication(AuthChange[Authentication, AuthenticationPlan]):
+    """The change that gives the user root its password and role, and enables authentication."""
+
     def __init__(self, pool: EndpointPool, accept: t.Container[str], wait_timeout: float, clock: Clock) -> None:
         super().__init__(pool, "enable authentication", wait_timeout, clock)
         self._accept = accept
 
     def _read_state(self, endpoint: Endpoint) -> Authentication:
+        """Reads whether authentication is enabled, the users and roles, and whether root has the desired password."""
         is_enabled = endpoint.requires_users()
         users = endpoint.user_list()
         root_roles = endpoint.user_roles(authentication.ROOT) if authentication.ROOT in users else ()

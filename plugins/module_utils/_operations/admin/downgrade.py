@@ -218,7 +218,10 @@ class _Run:
             self._done.append(step)
 
     def _pause_or_raise(self, error: EtcdError) -> None:
-        """Pauses after a concurrent change or a lost response. Re-raises other errors, and the last attempt's."""
+        """Pauses before a retry if the error is due to a concurrent change or a lost response.
+
+        Raises the error if it has any other cause, or if MAX_ATTEMPTS requests have failed.
+        """
         conflicts = (errors.DOWNGRADE_IN_PROGRESS, errors.NO_DOWNGRADE)
         self._failures += 1
         if error.code not in (*errors.UNCERTAIN, *conflicts) or self._failures >= MAX_ATTEMPTS:
@@ -252,7 +255,7 @@ class _Run:
             self._waiter.wait_out(refusal, cluster)
 
     def _observe_with_retry(self) -> Cluster:
-        """Observes the cluster. Allows time for an election if it stops responding."""
+        """Returns the cluster's state. If the cluster stops responding, retries for as long as an election takes."""
         while True:
             try:
                 return observe(self._pool)
@@ -269,6 +272,7 @@ class _Run:
         return t.cast("Endpoint", self._pool.voter_endpoint(t.cast(Cluster, self._latest)))
 
     def _outcome(self, after: Cluster, steps: tuple[Step, ...] = ()) -> Outcome:
+        """Returns the result of the run. In check mode, `steps` are those that it would have taken."""
         return Outcome(
             self._before or after, after, steps or tuple(self._done), tuple(self._done), tuple(self._waiter.waits)
         )

@@ -63,9 +63,10 @@ def maintain(
     observer: t.Callable[[EndpointPool], Cluster] = observe,
     clock: Clock = time,
 ) -> Outcome:
-    """Executes the steps that `plan` derives from the cluster and the completed steps.
+    """Runs maintenance steps, such as compaction and defragmentation, one at a time until none remains.
 
-    `wait_timeout` is in seconds. Raises ApplyFailed.
+    `plan` derives the remaining steps from the cluster and the completed steps. `wait_timeout` is in seconds. Raises
+    ApplyFailed.
     """
     return _Run(pool, plan, Waiter(clock, wait_timeout, wait_timeout), check_mode, observer, clock).run()
 
@@ -129,7 +130,7 @@ class _Run:
                 self._execute(verdict.steps[0], cluster)
 
     def _observe_with_retry(self) -> Cluster:
-        """Observes the cluster. Allows time for an election if it stops responding."""
+        """Returns the cluster's state. If the cluster stops responding, retries for as long as an election takes."""
         while True:
             try:
                 return self._observer(self._pool)

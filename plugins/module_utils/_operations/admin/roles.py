@@ -38,7 +38,8 @@ class _RoleChange(AuthChange[Role, AccessPlan]):
         if name == ROOT:
             # Its permissions have no effect, and 3.6 reports one that it does not store.
             return Role(exists, is_auth_enabled=endpoint.requires_users())
-        return Role(exists, endpoint.role_permissions(name) if exists else ())
+        permissions = endpoint.role_permissions(name) if exists else ()
+        return Role(exists, permissions)
 
     def _plan(self, state: Role) -> AccessPlan | Refusal:
         return roles.plan_role(state, self._goal)

@@ -63,11 +63,17 @@ class _UserChange(AuthChange[User, AccessPlan]):
         name = self._goal.name
         exists = name in endpoint.user_list()
         is_enabled = endpoint.requires_users()
+        granted_roles: tuple[str, ...] = ()
+        password_state = users.UNKNOWN
+        if exists:
+            granted_roles = endpoint.user_roles(name)
+            password_state = self._compare_password(endpoint, is_enabled)
+        defined_roles = endpoint.role_list() if self._goal.roles else ()
         return User(
             exists,
-            roles=endpoint.user_roles(name) if exists else (),
-            password=self._compare_password(endpoint, is_enabled) if exists else users.UNKNOWN,
-            defined_roles=endpoint.role_list() if self._goal.roles else (),
+            roles=granted_roles,
+            password=password_state,
+            defined_roles=defined_roles,
             is_auth_enabled=is_enabled,
             is_in_use=is_enabled and name in _login_names(self._pool.connection),
             supports_no_password=all(major_and_minor(status.version) != (3, 3) for status in self._statuses),

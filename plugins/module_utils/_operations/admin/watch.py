@@ -71,7 +71,8 @@ class Watch:
             return [_event_data(event, None) for event in events]
         self._has_responded = True
         expiring = expiring_certificates(self._connection, cluster, self._within_days)
-        leader = (cluster.leader_id, cluster.leader.label if cluster.leader else "")
+        leader_label = cluster.leader.label if cluster.leader else ""
+        leader = (cluster.leader_id, leader_label)
         labels = {member.label for member in cluster.members}
         self._state, events = detect_events(self._state, current_conditions(cluster, expiring), leader, labels)
         return [_event_data(event, cluster) for event in events]
