@@ -24,6 +24,7 @@ def _parse_certificates(text: str | None) -> t.Sequence[Certificate]:
 
 
 def _parse_chain(text: str | None) -> Chain:
+    """Returns the identity and issuer of each certificate in PEM text; empty if the text is missing or invalid."""
     return tuple(map(to_signed, _parse_certificates(text)))
 
 
@@ -47,7 +48,8 @@ def renewal_of(directory: str, signing_ca: str, common_name: str | None, within_
     reason = why_certificate_is_due(path, spec, now)
     if reason:
         return Renewal(reason)
-    if common_name not in (None, _parse_certificates(read_text_if_exists(path))[0].common_name):
+    installed = _parse_certificates(read_text_if_exists(path))[0]
+    if common_name is not None and common_name != installed.common_name:
         return Renewal("its common name has changed")
     reason = why_certificate_is_due(path, CertificateSpec(renew_before_days=within_days), now)
     return Renewal(reason, can_wait=bool(reason))
@@ -55,10 +57,9 @@ def renewal_of(directory: str, signing_ca: str, common_name: str | None, within_
 
 def would_lose_trust(directory: str, bundle: str) -> bool:
     """Returns whether the CA bundle in a client's directory verifies its certificate, and the new `bundle` does not."""
-    chain, installed = (
-        _parse_chain(read_text_if_exists(f"{directory}/{name}")) for name in (CERTIFICATE_FILE, CA_FILE)
-    )
-    return bool(chain) and is_trusted(chain, installed) and not is_trusted(chain, _parse_chain(bundle))
+    chain = _parse_chain(read_text_if_exists(f"{directory}/{CERTIFICATE_FILE}"))
+    installed_cas = _parse_chain(read_text_if_exists(f"{directory}/{CA_FILE}"))
+    return bool(chain) and is_trusted(chain, installed_cas) and not is_trusted(chain, _parse_chain(bundle))
 
 
 def handshake_problem(directory: str, urls: t.Sequence[str], timeout: float) -> str:

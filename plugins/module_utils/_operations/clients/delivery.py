@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Installs a client's files on its host, and reloads the client."""
+"""Installs the TLS and settings files of an application that uses etcd, and reloads that application."""
 
 from __future__ import annotations
 
@@ -80,7 +80,10 @@ class Delivery:
         self.needs_reload = is_stale and bool(client.reload_command or self._manifest)
 
     def request_reload(self, check: bool) -> bool:
-        """Makes the next `apply` reload an installed client. Returns whether that is a change."""
+        """Writes a marker file, unless `check` is set, so that the next delivery of files reloads the client.
+
+        Returns False, and writes nothing, if the marker already exists or there is no way to reload the client.
+        """
         can_reload = bool(self._client.reload_command or self._manifest)
         is_due = can_reload and not self.was_interrupted
         if is_due and not check:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Records since when a client's files have had their endpoints and CAs.
+"""Records when the endpoints and CAs in an etcd client's files changed, to find processes that use older ones.
 
 The record describes running processes, so it need not survive a reboot. Without it, only the present files and their
 modification times are known.
@@ -65,6 +65,8 @@ def _mtime_since_boot(path: str) -> float:
     """
     with contextlib.suppress(FileNotFoundError):
         age = time.time() - os.stat(path).st_mtime
-        # A file from the future was written before the clock was set back. No restart would ever be later.
-        return time.clock_gettime(time.CLOCK_BOOTTIME) - age if age >= 0 else 0
+        if age < 0:
+            # The file was written before the clock was set back. No restart would ever be later.
+            return 0
+        return time.clock_gettime(time.CLOCK_BOOTTIME) - age
     return 0
