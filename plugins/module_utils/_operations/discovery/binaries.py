@@ -42,9 +42,10 @@ def instance_programs(instance: Instance, files: Files) -> list[str]:
 
 
 def binary_paths(programs: t.Iterable[str], aliases: t.Iterable[str]) -> list[str]:
-    """Returns each link and file on the way to the programs, and the `aliases` that name one of them.
+    """Returns every path whose replacement would change one of the programs: its file and each link that leads there.
 
-    Binaries are replaced by a rename, which affects neither a hard link nor the target of a symbolic link.
+    Includes the `aliases` that are other spellings of those paths. Binaries are replaced by a rename, which affects
+    neither a hard link nor the target of a symbolic link.
     """
     visited = set()
     pending = list(programs)

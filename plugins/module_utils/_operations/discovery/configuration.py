@@ -36,6 +36,7 @@ def etcd_units(run: Runner, services: t.Iterable[str], files: Files) -> list[Uni
     names = set(filter(None, services))
     for directory in {os.path.realpath(unit_dir) for unit_dir in _UNIT_DIRS}:
         for path in (*glob.glob(f"{directory}/*.service"), *glob.glob(f"{directory}/*.service.d/*.conf")):
+            # A drop-in at NAME.service.d/FILE.conf belongs to NAME.service.
             name = re.sub(r"[.]d/.*", "", path[len(directory) + 1 :])
             if _mentions_etcd(" ".join([name, *_STARTUP.findall(read_text(path))]), files):
                 names.update(_unit_names(name))
@@ -77,6 +78,7 @@ def find_manifests() -> dict[str, str]:
     for directory in {os.path.normpath(path) for path in (*MANIFEST_DIRS, *configured_dirs)}:
         with contextlib.suppress(OSError):
             # A manifest that is in place sorts after a parked one, and replaces it.
-            for name in sorted(filter(live_name, os.listdir(directory)), key=lambda path: not path.startswith(".")):
+            names = [name for name in os.listdir(directory) if live_name(name)]
+            for name in sorted(names, key=lambda name: not name.startswith(".")):
                 current_files[os.path.join(directory, live_name(name))] = os.path.join(directory, name)
     return current_files

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the certificates with which to connect to an instance, the keys of its CAs, and what has expired."""
+"""Finds the TLS files with which to connect to an existing etcd, its CA keys, and its expired certificates."""
 
 from __future__ import annotations
 
@@ -175,6 +175,7 @@ def describe_ca(settings: t.Mapping[str, str], prefix: str) -> dict[str, t.Any]:
     served = settings.get(f"{prefix}cert-file", "")
     keys = (key for key in key_paths(path) if os.path.isfile(key) and is_usable_key_pair(path, key, now=0))
     served_chain = _certificates_in(served)
+    served_names = sorted(served_chain[0].names) if served_chain else []
     return {
         "path": path,
         "text": _public_text(path),
@@ -182,7 +183,7 @@ def describe_ca(settings: t.Mapping[str, str], prefix: str) -> dict[str, t.Any]:
         "days": _lifetime_days(path),
         "certificate_days": _lifetime_days(served),
         "signs": _is_signed(served, path, first_only=True),
-        "names": sorted(served_chain[0].names) if served_chain else [],
+        "names": served_names,
     }
 
 

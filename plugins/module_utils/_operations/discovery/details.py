@@ -68,12 +68,14 @@ def describe_foreign_instance(
     unit = instance.unit or Unit("")
     contents = Contents()
     if instance.unit and not instance.problem:
-        contents = contents_of(instance, unit, files, known_flags if version else None)
+        flags_of_version = known_flags if version else None
+        contents = contents_of(instance, unit, files, flags_of_version)
+    stored_peer_urls = list(own_records[0].peer_urls) if own_records else []
     client = client_files(instance, preferred_dir)
     return {
         # etcd ignores the variables and keys of flags that its version lacks.
         "settings": {name: value for name, value in settings.items() if name in known_flags},
-        "peer_urls": _peer_urls(instance, list(own_records[0].peer_urls) if own_records else []),
+        "peer_urls": _peer_urls(instance, stored_peer_urls),
         "binary": binary,
         "uid": instance.uid,
         "has_keys": has_stored_keys(instance.data_dir),
@@ -133,7 +135,10 @@ def _unit_files(unit: Unit, files: Files) -> list[str]:
 
 
 def _peer_urls(instance: Instance, stored: list[str]) -> list[str]:
-    """Returns a member's effective peer URLs: those `stored` in its database, or else the configured ones."""
+    """Returns a member's effective peer URLs, which are normally those `stored` in its database.
+
+    Returns the configured URLs if none are stored, or if the flag is set and the host has lost the stored addresses.
+    """
     configured = urls_of(instance.settings)["peer_urls"]
     with contextlib.suppress(OSError, ValueError):
         # etcd ignores the flag once it has data. The flag counts only if the host has lost the stored address.

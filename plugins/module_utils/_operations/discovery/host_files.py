@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the host's files for the rules in `_core/discovery`."""
+"""Reads the host's files for the discovery of existing etcd instances, whose rules do no I/O themselves."""
 
 from __future__ import annotations
 
@@ -71,6 +71,7 @@ class HostFiles:
         return os.path.isfile(path) and os.access(path, os.X_OK)
 
     def is_public(self, path: str) -> bool:
+        """Returns whether the path is a world-readable file."""
         return os.path.isfile(path) and bool(os.stat(path).st_mode & stat.S_IROTH)
 
     def owner_of(self, path: str) -> int:

@@ -88,6 +88,8 @@ def database_holder(data_dir: str) -> int:
 
 
 def _has_open(pid: int, file: os.stat_result) -> bool:
+    """Returns whether a process has a descriptor for the file with this stat result. Raises OSError."""
+
     def search() -> bool:
         for descriptor in os.listdir(f"/proc/{pid}/fd"):
             with contextlib.suppress(FileNotFoundError):
@@ -107,12 +109,14 @@ def _read_etcd_process(process: HostProcess) -> Process:
     launch = launch_of(pid)
     has_config_file = CONFIG_FILE in process_settings(launch.arguments, launch.environment)
     data_dir = open_data_dir(pid) if has_config_file else ""
+    if data_dir:
+        data_dir = launch.host_path(data_dir)
     return Process(
         pid,
         uid=int(re.findall(r"(?m)^Uid:\s*(\d+)", proc_text(pid, "status"))[0]),
         group=process.group,
         binary=launch.host_path(former_path(pid, "exe")),
         launch=launch,
-        data_dir=data_dir and launch.host_path(data_dir),
+        data_dir=data_dir,
         shares_network=link_target(pid, "ns/net") == os.readlink("/proc/self/ns/net"),
     )

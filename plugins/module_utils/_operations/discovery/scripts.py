@@ -29,6 +29,7 @@ def find_script(service: str, directory: str = DIRECTORY) -> str:
 
 
 def _is_role_script(path: str) -> bool:
+    """Returns whether the path is a regular file that begins with the header of the role's shell scripts."""
     if os.path.islink(path) or not os.path.isfile(path) or not os.access(path, os.R_OK):
         return False
     with open(path, "rb") as file:
