@@ -70,6 +70,7 @@ def _fault_of(path: str, service: Service) -> tuple[str, str]:
 
 
 def _read_header(path: str) -> Executable | None:
+    """Parses the start of an executable file. Returns None if the file is not a program."""
     with open(path, "rb") as file:
         return read_executable(file.read(HEAD_BYTES))
 
@@ -86,6 +87,7 @@ def _mount_point(path: str) -> str:
     """Returns the innermost mount point above the file. `os.path.ismount` would miss a bind mount."""
     real = os.path.realpath(path)
     with open("/proc/self/mounts", encoding="utf-8", errors="replace") as table:
+        # The second column is the mount point, with octal escapes such as \040 for a space.
         mounts = [re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), line.split()[1]) for line in table]
     above = (mount for mount in mounts if f"{real}/".startswith(f"{mount}/"))
     return max(above, key=len, default="/")

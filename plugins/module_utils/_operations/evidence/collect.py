@@ -73,17 +73,17 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     process_state, process_age = process.state_and_age(service.pid)
     is_running = bool(process_state) or is_in_use(data_dir)
     if is_running:
-        latest = latest_run.of_running(run, request, service, process_age)
+        last_run = latest_run.of_running(run, request, service, process_age)
     else:
-        latest = latest_run.of_stopped(run, request, service, written_at)
+        last_run = latest_run.of_stopped(run, request, service, written_at)
 
-    reason = latest.failure.reason
+    reason = last_run.failure.reason
     exit_kind = exits.classify_exit(reason)
     user = service.property_value("User")
     is_unexplained = exit_kind is exits.UNKNOWN and bool(reason or not is_running)
     reads_data = (is_unexplained or exit_kind in exits.OF_DATA) and has_wal(wal_directory(data_dir, wal_dir))
     # An earlier failure is no cause, but its damage may still be in the files.
-    has_failed = bool(reason or latest.earlier_reason)
+    has_failed = bool(reason or last_run.earlier_reason)
     directory = read_data_directory(data_dir, wal_dir, counts_keys=has_failed) if reads_data else None
     # The role's unit corrects the owner when it starts, so the owner matters only after a failure.
     reads_owners = reason and (is_unexplained or exit_kind is exits.WRONG_OWNERSHIP)
@@ -93,7 +93,7 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     client_urls = subject.urls("advertise-client-urls")
     replaced_urls = _replaced_peer_urls(peer_urls, subject.peer_urls)
     database = read_database(data_dir)
-    members, may_be_promoted = _stored_members(database)
+    members, may_lack_promotions = _stored_members(database)
     own_urls = {*peer_urls, *subject.peer_urls}
     peers = list(request["probe_urls"])
     for member in members:
@@ -102,24 +102,24 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     peer_ports = _probe_peers(peers, request, subject)
 
     # Reading the WAL takes seconds. While every member works, the cluster's own list is used.
-    all_members_work = latest.is_settled and not any(port["unreachable"] for port in peer_ports)
-    if directory or (may_be_promoted and not all_members_work):
+    all_members_work = last_run.is_settled and not any(port["unreachable"] for port in peer_ports)
+    if directory or (may_lack_promotions and not all_members_work):
         members = (directory or read_data_directory(data_dir, wal_dir)).members or members
-    span = read_span(data_dir, wal_dir) if request.get("wal_span") or not is_running else None
+    wal_span = read_span(data_dir, wal_dir) if request.get("wal_span") or not is_running else None
     return {
         "pid": service.pid,
         "frozen": process_state == "T",
         "listening": is_running and not reason and ports.is_listening(listen_urls),
         "open_files": process.open_files(service.pid),
         "exit_reason": reason[:_LINE_LENGTH],
-        "data_is_newer": bool(reason) and _has_changed_since_failure(changed_at, written_at, latest.failure.time),
+        "data_is_newer": bool(reason) and _has_changed_since_failure(changed_at, written_at, last_run.failure.time),
         "last_index": directory.last_index if directory else None,
-        "wal_span": list(span) if span else None,
-        "complaints": [line[:_LINE_LENGTH] for line in latest.complaints[-_MAX_COMPLAINTS:]],
+        "wal_span": list(wal_span) if wal_span else None,
+        "complaints": [line[:_LINE_LENGTH] for line in last_run.complaints[-_MAX_COMPLAINTS:]],
         "crashes": logs.crashes(run, request["unit"]),
         "damage": list(directory.damaged) if directory else [],
         "inaccessible": files.unwritable_directories(user, data_dir, wal_dir) if reads_owners else [],
-        "binary_fault": None if latest.is_settled else binary.binary_fault(service, subject.failing_program),
+        "binary_fault": None if last_run.is_settled else binary.binary_fault(service, subject.failing_program),
         "user": user,
         "members": list(map(_member_data, members)),
         "authentication": database.auth_enabled if database else None,
@@ -137,7 +137,7 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
 
 
 def _replaced_peer_urls(advertised: list[str], in_inventory: list[str]) -> list[str]:
-    """Returns the peer URLs that a member advertises if the inventory has none of their addresses; otherwise none."""
+    """Returns a member's advertised peer URLs if the inventory now gives it only other addresses; otherwise empty."""
     if addresses(advertised) & addresses(in_inventory):
         # These need not be local: behind NAT, a member advertises an address that its host never had.
         return []

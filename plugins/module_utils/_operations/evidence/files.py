@@ -77,9 +77,9 @@ def last_change(data_dir: str, wal_dir: str) -> float:
 
 
 def last_write(data_dir: str, wal_dir: str) -> float:
-    """Returns when the database or the WAL was last written, as by every run of etcd.
+    """Returns the latest modification time of the database and the WAL files; 0 if there are none.
 
-    A new owner or mode does not count.
+    Every run of etcd writes to them. A new owner or mode does not count.
     """
     times = [0.0]
     for path in (database_path(data_dir), *glob.glob(f"{glob.escape(wal_directory(data_dir, wal_dir))}/*.wal")):
@@ -90,7 +90,7 @@ def last_write(data_dir: str, wal_dir: str) -> float:
 
 
 def unwritable_directories(user: str, data_dir: str, wal_dir: str) -> list[str]:
-    """Returns those of the WAL and data directories that hold something that etcd opens, but `user` may not write.
+    """Returns the WAL directory, the data directory or both, if `user` cannot write to etcd's files in them.
 
     The result is empty if the user is unknown or a file cannot be examined.
     """

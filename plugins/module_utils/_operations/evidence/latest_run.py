@@ -35,7 +35,10 @@ class LatestRun(t.NamedTuple):
 
 
 def of_stopped(run: Runner, request: t.Mapping[str, t.Any], service: Service, data_written: float) -> LatestRun:
-    """Returns the last failure in a stopped member's log, which may no longer count after a reboot or a later write."""
+    """Returns the last failure in a stopped member's log. `data_written` is when its data was last modified.
+
+    If the unit is inactive, and a reboot or a write has followed the failure, it is reported only as `earlier_reason`.
+    """
     failure = last_failure(logs.member_log(run, request))
     # In any other state, systemd itself shows that the unit has failed or is being started, whatever the clock says.
     if service.state == "inactive" and failure.is_superseded(process.boot_time(), data_written):

@@ -43,14 +43,14 @@ def _read_journal(run: Runner, *options: str) -> list[str]:
 
 
 def _since_option(seconds: float) -> str:
-    """Returns the journalctl option that selects the last `seconds`."""
+    """Returns the journalctl option that selects the entries that are at most `seconds` old."""
     return f"--since=@{time.time() - seconds:.0f}"
 
 
 def member_log(run: Runner, request: t.Mapping[str, t.Any], seconds: float | None = None) -> list[Line]:
-    """Returns a member's journal and log file, merged in order of time. `seconds` limits them to that last period.
+    """Returns a member's journal and log file, merged by time so that systemd's messages delimit the runs in both.
 
-    As a result, systemd's messages also delimit the runs in the file.
+    `request` names the member's `unit`, `log_files` and pod `manifest`. If `seconds` is set, older lines are omitted.
     """
     since = time.time() - seconds if seconds else 0.0
     journal = _unit_log(run, request["unit"], seconds)
@@ -61,7 +61,7 @@ def member_log(run: Runner, request: t.Mapping[str, t.Any], seconds: float | Non
 
 
 def _unit_log(run: Runner, unit: str, seconds: float | None) -> t.Iterator[Line]:
-    """Yields the lines in a unit's journal with their times. `seconds` limits them to that last period."""
+    """Yields the lines in a unit's journal with their times. If `seconds` is set, older lines are omitted."""
     if not unit:
         return
     # The other formats with a time replace the tabs of etcd's console format.
