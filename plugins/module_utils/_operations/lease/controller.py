@@ -23,7 +23,7 @@ _DEAD_STATES = ("Z", "X", "x")
 
 @dataclass(frozen=True)
 class Processes:
-    """The controller's process table, read from `proc`."""
+    """The process table of the Ansible controller. `proc` is the mount point of procfs."""
 
     proc: str = "/proc"
 
@@ -46,7 +46,7 @@ class Processes:
         return fields[_START] if fields else ""
 
     def is_dead(self, process: int, start: str) -> bool:
-        """Returns whether the process has exited, even if its PID has since been reused."""
+        """Returns whether the process with this PID and start time has exited, even if the PID was reused since."""
         try:
             os.kill(process, 0)
         except ProcessLookupError:
@@ -75,6 +75,10 @@ def current_run(process: int, playbook: str, play: str, unique: str, processes: 
     start = processes.start_time(process) if boot_id else ""
     host = socket.gethostname()
     identity = (host, boot_id, pid_namespace, str(process), start or unique)
+    if not start:
+        # Without a start time, other runs cannot tell this process from a later one with the same PID.
+        boot_id = ""
+        pid_namespace = ""
     return Holder(
         run_id=hashlib.sha256("\n".join(identity).encode()).hexdigest()[:16],
         host=host,
@@ -84,8 +88,8 @@ def current_run(process: int, playbook: str, play: str, unique: str, processes: 
         since=time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime()),
         process=process,
         process_start=start,
-        boot_id=boot_id if start else "",
-        pid_namespace=pid_namespace if start else "",
+        boot_id=boot_id,
+        pid_namespace=pid_namespace,
     )
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The file on a host that records which run holds the cluster's lease.
+"""The lease file, which reserves a host for one playbook run at a time. It is unrelated to etcd's own leases.
 
 It is on tmpfs, so a reboot clears it. The directory is locked during each read-modify-write, so exactly one of several
 concurrent runs acquires the lease.
@@ -51,10 +51,11 @@ def now() -> Instant:
 def update_lease(
     directory: str, name: str, decide: t.Callable[[Lease | None, Instant], Decision], check: bool = False
 ) -> Decision:
-    """Passes the stored lease, or None, and the time to `decide` under a lock, and returns its decision.
+    """Reads and updates a host's lease file under a lock, and returns the new lease, a refusal or None.
 
-    A decision that is a lease is stored, unless `check` is set. Returns a refusal, without calling `decide`, if the
-    lease is unreadable or has a newer format. Raises LeaseProblem.
+    `decide` derives that result from the stored lease, or None, and the time. A lease that it returns is stored, unless
+    `check` is set. A file that is unreadable or has a newer format is refused without calling `decide`. Raises
+    LeaseProblem.
     """
     try:
         if check and not os.path.lexists(directory):
@@ -75,7 +76,7 @@ def update_lease(
 
 @contextlib.contextmanager
 def _locked(directory: str) -> t.Iterator[int]:
-    """Yields the file descriptor of the locked directory."""
+    """Creates the lease directory if needed, and yields its file descriptor while holding an exclusive lock on it."""
     dir_fd = _open_private_directory(directory)
     try:
         _lock(dir_fd, directory)
@@ -105,6 +106,7 @@ def _open_private_directory(directory: str) -> int:
 
 
 def _lock(dir_fd: int, directory: str) -> None:
+    """Takes an exclusive lock on the open directory. Raises LeaseProblem after waiting LOCK_TIMEOUT seconds."""
     deadline = time.monotonic() + LOCK_TIMEOUT
     while True:
         try:

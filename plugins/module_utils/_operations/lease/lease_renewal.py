@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Renews the lease of a run on this host while one long task is in progress."""
+"""Renews the lease file that reserves this host for a playbook run, while one long task is in progress."""
 
 from __future__ import annotations
 
