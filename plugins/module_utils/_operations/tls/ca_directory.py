@@ -85,12 +85,12 @@ def _read_key(file: str) -> str | None:
 
 
 def _exposed_paths(path: str, keys: t.Iterable[CaKey]) -> tuple[str, ...]:
-    """Returns the world-accessible plaintext keys, and such directories, to which other users could add CAs."""
+    """Returns the CA directories and the unencrypted CA keys on which "others" have any permission."""
+    # Directories count because other users could add CAs to them.
     directories = sorted({os.path.dirname(_key_file(path, name)) for name in CA_PATHS})
     plaintext_keys = [key.path for key in keys if key.protection == PLAIN]
-    return tuple(
-        entry for entry in [*filter(os.path.isdir, directories), *plaintext_keys] if os.stat(entry).st_mode & _OTHERS
-    )
+    entries = [*filter(os.path.isdir, directories), *plaintext_keys]
+    return tuple(entry for entry in entries if os.stat(entry).st_mode & _OTHERS)
 
 
 def _ancestors(path: str) -> t.Iterator[str]:
@@ -103,9 +103,10 @@ def _ancestors(path: str) -> t.Iterator[str]:
 
 
 def _installed_collection(path: str) -> str:
-    """Returns the root of the installed collection that contains the path, or "". A source checkout has no manifest."""
+    """Returns the root of the installed Ansible collection that contains the path; empty if there is none."""
     for directory in _ancestors(path):
         is_collection = os.path.basename(os.path.dirname(os.path.dirname(directory))) == "ansible_collections"
+        # A source checkout has no manifest.
         if is_collection and os.path.exists(os.path.join(directory, "MANIFEST.json")):
             return directory
     return ""

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Signs the certificate of a root CA, or one that it has issued, again. Needs the Python package cryptography."""
+"""Extends the validity of a root CA, or of a certificate that it has issued. Needs the Python package cryptography."""
 
 from __future__ import annotations
 
@@ -72,18 +72,22 @@ def _verify_arguments(key: t.Any, certificate: t.Any) -> tuple[t.Any, ...]:
 
 
 def sign_again(certificate: Block, private_key: t.Any, not_before: float, not_after: float) -> Block:
-    """Returns a copy of a certificate with a new validity period and signature. All other fields are kept."""
+    """Returns a copy of a certificate with a new validity period and signature.
+
+    All other fields are kept, except a serial number that is not positive.
+    """
     x509 = importlib.import_module(f"{PACKAGE}.x509")
     serialization = importlib.import_module(f"{PACKAGE}.hazmat.primitives.serialization")
     hashes = importlib.import_module(f"{PACKAGE}.hazmat.primitives.hashes")
     old = x509.load_der_x509_certificate(certificate.content)
+    # Keep a valid serial number: a certificate may identify its issuer by that number, and a CRL lists it.
+    serial_number = old.serial_number if old.serial_number > 0 else x509.random_serial_number()
     builder = (
         x509.CertificateBuilder()
         .subject_name(old.subject)
         .issuer_name(old.issuer)
         .public_key(old.public_key())
-        # A certificate may identify its issuer by the serial number, and a CRL lists it.
-        .serial_number(old.serial_number if old.serial_number > 0 else x509.random_serial_number())
+        .serial_number(serial_number)
         .not_valid_before(datetime.datetime.fromtimestamp(not_before, datetime.timezone.utc))
         .not_valid_after(datetime.datetime.fromtimestamp(not_after, datetime.timezone.utc))
     )

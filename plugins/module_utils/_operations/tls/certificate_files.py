@@ -56,8 +56,12 @@ def _read_files(uses: t.Sequence[CertificateUse], read: Reader) -> tuple[Files, 
             problem = f"cannot be read: {error.strerror}"
         except PemError as error:
             problem = str(error)
-        if problem:
-            problems.append(TEXT_FOR_PATH if is_text(path) else f"{path} {problem}")
+        if not problem:
+            continue
+        if is_text(path):
+            problems.append(TEXT_FOR_PATH)
+        else:
+            problems.append(f"{path} {problem}")
     return files, problems
 
 
@@ -201,6 +205,7 @@ _SAME_SUBJECT = (
 
 
 def _ssl_context(protocol: t.Any, use: CertificateUse, files: Files) -> ssl.SSLContext:
+    """Returns a client or server SSL context with the certificate, key and CA bundle that `use` names."""
     context = ssl.SSLContext(protocol)
     load_identity(context, files[use.certificate, CERTIFICATE] + files[use.key, KEY])
     load_cas(context, files[use.ca_cert, BUNDLE])

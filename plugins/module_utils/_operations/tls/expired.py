@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Renews another tool's expired certificates in their own files. Only their dates change."""
+"""Renews expired certificates in place for a cluster that another tool has deployed. Only their dates change."""
 
 from __future__ import annotations
 
@@ -27,9 +27,10 @@ _BACKDATED_SECONDS = 600
 
 
 def renew_certificate(text: str, private_key: t.Any, known_cas: t.Iterable[str], now: float) -> str:
-    """Returns an expired PEM certificate with new dates, signed by its issuer's `private_key`. Raises CannotExtend.
+    """Returns a copy of an expired PEM certificate with new dates, signed by its issuer's `private_key`.
 
-    A valid copy of a CA among `known_cas` is reused, so that all hosts get the same one.
+    If the certificate is a CA and `known_cas` has a valid copy of it, returns that copy, so that all hosts get the same
+    one. Raises CannotExtend.
     """
     old = read_certificate(text.encode())
     block = certificates(text.encode())[0]

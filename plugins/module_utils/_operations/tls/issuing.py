@@ -76,7 +76,7 @@ def new_ca_key(passphrase: str) -> str:
 
 
 def encrypted_key(path: str, passphrase: str) -> str:
-    """Returns the key in a file in PEM format, encrypted with the passphrase."""
+    """Reads a private key file, and returns the key as PEM that is encrypted with the passphrase."""
     return _key_to_pem(_load_key(path, None, passphrase), passphrase)
 
 
@@ -145,12 +145,13 @@ def _sign(builder: t.Any, extensions: t.Iterable[tuple[t.Any, bool]], key: t.Any
         builder = builder.add_extension(extension, critical)
     # Ed25519 and Ed448 have no key size, and take no digest.
     digest = _cryptography("hazmat.primitives.hashes").SHA256() if hasattr(key, "key_size") else None
-    return str(
-        builder.sign(key, digest).public_bytes(_cryptography("hazmat.primitives.serialization").Encoding.PEM).decode()
-    )
+    certificate = builder.sign(key, digest)
+    serialization = _cryptography("hazmat.primitives.serialization")
+    return str(certificate.public_bytes(serialization.Encoding.PEM).decode())
 
 
 def _key_usage(*allowed: str) -> t.Any:
+    """Returns an X.509 keyUsage extension that permits only the named usages."""
     return _cryptography("x509").KeyUsage(**{name: name in allowed for name in _KEY_USAGES.split()})
 
 
@@ -180,6 +181,7 @@ def _extensions(request: Request) -> t.Iterator[tuple[t.Any, bool]]:
 
 
 def _alt_name(name: str) -> t.Any:
+    """Returns the X.509 subject alternative name for an IP address or a host name."""
     try:
         return _cryptography("x509").IPAddress(ipaddress.ip_address(name))
     except ValueError:
