@@ -50,7 +50,7 @@ DATA_FAULTS = (
     ),
     _in_operation("restore/swap", "check mode swaps the data", "    if not check:\n", "    if True:\n"),
     _in_operation(
-        "restore/restore", "a restore replaces data without consent", "if not wanted.may_replace and", "if False and"
+        "restore/restore", "a restore replaces data without consent", "if not request.may_replace and", "if False and"
     ),
     _in_operation(
         "restore/restore",
@@ -69,7 +69,7 @@ DATA_FAULTS = (
     _in_operation(
         "host/cleanup", "a cleanup deletes a directory with a new file", "os.rmdir(path)", "remove_tree(path)"
     ),
-    _in_operation("data/member_data", "a separate WAL is not set aside", "else [member, wal]", "else [member]"),
+    _in_operation("data/member_data", "a separate WAL is not set aside", "directories.append(wal)", "pass"),
     _in_operation(
         "data/rejoin",
         "a rejoin deletes other files beside the WAL",
@@ -85,7 +85,7 @@ DATA_FAULTS = (
     _in_operation(
         "clients/delivery",
         "a client is reloaded at every run",
-        "        remove(self._marker)\n",
+        "        remove(self._reload_marker)\n",
         "",
     ),
     _in_module(

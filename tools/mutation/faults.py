@@ -285,7 +285,7 @@ APPLY_LOOP = (
     ),
     in_lock(
         "a lost lock is taken for held",
-        "            self._uncertain += 1\n",
+        "            self._uncertain_grants += 1\n",
         "            self.is_unavailable = True\n            return True\n",
     ),
     in_lock(
@@ -300,8 +300,8 @@ APPLY_LOOP = (
     ),
     in_liveness(
         "a learner that is cut off counts as one that follows",
-        "    replicated = is_same_member and status.raft_index >= wanted_index\n",
-        "    replicated = is_same_member\n",
+        "    if is_same_member and status.raft_index >= wanted_index:\n",
+        "    if is_same_member:\n",
     ),
     in_observe(
         "the member list is read from one member, not from the quorum",
@@ -364,13 +364,13 @@ EXHAUSTIVE_CHECK = (
 TRAFFIC = (
     in_judgement(
         "a stale read is accepted",
-        "        if one.kind in IN_ORDER and one.revision < known + one.changed:\n",
+        "        if op.kind in LINEARIZABLE_KINDS and op.revision < known + op.changed:\n",
         "        if False:\n",
     ),
     in_judgement(
         "a read that finds nothing is no answer",
-        "        if (one.found, one.found_at) != (value, revision):\n",
-        "        if one.found is not None and (one.found, one.found_at) != (value, revision):\n",
+        "        if (op.found, op.found_at) != (value, revision):\n",
+        "        if op.found is not None and (op.found, op.found_at) != (value, revision):\n",
     ),
     in_judgement(
         "an acknowledged write may be lost",
@@ -380,7 +380,7 @@ TRAFFIC = (
     in_judgement("a write may be made twice", "        if len(revisions) > 1:\n", "        if False:\n"),
     in_judgement(
         "a refused write may be made all the same",
-        '        if one.outcome == "failed" and revisions:\n',
+        '        if op.outcome == "failed" and revisions:\n',
         "        if False:\n",
     ),
     in_judgement(
@@ -390,12 +390,12 @@ TRAFFIC = (
     ),
     in_judgement(
         "a conditional write needs no condition",
-        "        if found != one.expected:\n",
+        "        if actual != op.expected:\n",
         "        if False:\n",
     ),
     in_judgement(
         "a write that nobody asked for is accepted",
-        "                if (change.key, value) not in asked:\n",
+        "                if (change.key, value) not in requested:\n",
         "                if False:\n",
     ),
     in_judgement(
@@ -405,7 +405,7 @@ TRAFFIC = (
     ),
     in_judgement(
         "a lease may end before its time",
-        "        if seen is None or ends is None or seen >= ends:\n",
+        "        if observed_at is None or expires_at is None or observed_at >= expires_at:\n",
         "        if True:\n",
     ),
     in_judgement(
@@ -426,8 +426,8 @@ TRAFFIC = (
     ),
     in_member_lists(
         "a change whose answer was lost counts as not made",
-        '        if one.kind != "add" or one.member_id:\n',
-        "        if one.answered < math.inf:\n",
+        '        if request.kind != "add" or request.member_id:\n',
+        "        if request.answered < math.inf:\n",
     ),
 )
 

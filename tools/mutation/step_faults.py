@@ -72,14 +72,14 @@ QUORUM = (
     in_step(
         "members",
         "a member stops before the gate",
-        'gate(step, "stoppable", step.run.member_name), *stop_calls(step.run)',
-        '*stop_calls(step.run), gate(step, "stoppable", step.run.member_name)',
+        'gate_call(step, "stoppable", step.run.member_name), *stop_calls(step.run)',
+        '*stop_calls(step.run), gate_call(step, "stoppable", step.run.member_name)',
     ),
     in_step(
         "members",
         "a restart does not wait for the member's return",
-        '"wait_for_return": not move["has_new_peer_urls"]',
-        '"wait_for_return": move["has_new_peer_urls"]',
+        '"wait_for_return": not run.move["has_new_peer_urls"]',
+        '"wait_for_return": run.move["has_new_peer_urls"]',
     ),
     in_step(
         "members",
@@ -90,20 +90,20 @@ QUORUM = (
     in_step(
         "reboot",
         "a reboot asks the gate about no member",
-        'gate(step, "stoppable", step.run.member_name, accept',
-        'gate(step, "stoppable", accept',
+        'gate_call(step, "stoppable", step.run.member_name, accept',
+        'gate_call(step, "stoppable", accept',
     ),
     in_step(
         "packages",
         "a package may restart its unit",
-        "cache_valid_time=3600, policy_rc_d=101",
-        "cache_valid_time=3600",
+        "cache_valid_time=_APT_CACHE_SECONDS, policy_rc_d=_ACTION_FORBIDDEN",
+        "cache_valid_time=_APT_CACHE_SECONDS",
     ),
     in_step(
         "reports",
         "the first query of a check hashes the data",
-        "_query_members(step, with_hashes=False), step.run",
-        "_query_members(step, with_hashes=True), step.run",
+        "status = _query_members(step, with_hashes=False)",
+        "status = _query_members(step, with_hashes=True)",
     ),
 )
 
@@ -124,8 +124,8 @@ LEASE = (
     in_step(
         "lease",
         "a run continues after it has lost its lease",
-        'step.call(_call(held.service, state="renewed", ttl=held.ttl))',
-        'step.call(_call(held.service, state="renewed", ttl=held.ttl)._replace(required=False))',
+        'step.call(_lease_call(held.service, state="renewed", ttl=held.ttl))',
+        'step.call(_lease_call(held.service, state="renewed", ttl=held.ttl)._replace(required=False))',
     ),
     in_step(
         "lease",

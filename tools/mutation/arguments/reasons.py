@@ -7,16 +7,12 @@ from __future__ import annotations
 
 _ALL_MEMBERS = "without a name, the gate awaits all members"
 _ONLY_UNITS = "the call is made only for a systemd unit"
-_RAFT_SNAPSHOT = "the restart for a Raft snapshot concerns the role's own unit, and activates no change"
 
 REASONS = {
     "clients.update client_files certificate": "None replaces the requirements of the inspection",
     "jobs.verify_login etcd_user previous_password": "None keeps the login from using the previous password",
     "members.await_started etcd_gate name": _ALL_MEMBERS,
     "transition.plan_rotation etcd_gate name": _ALL_MEMBERS,
-    "members.restart etcd_restart change_record": _RAFT_SNAPSHOT,
-    "members.restart etcd_restart data_dir": _RAFT_SNAPSHOT,
-    "members.restart etcd_restart manifest": _RAFT_SNAPSHOT,
     "expired.start member_service manifest": _ONLY_UNITS,
     "reboot.after member_service manifest": _ONLY_UNITS,
     "reboot.before member_service manifest": _ONLY_UNITS,
