@@ -16,13 +16,13 @@ from itertools import groupby
 
 from .fault import Fault
 from .faults import FAULTS
-from .planting import NoVerdict, StaleFault, Verdict, failures_without_a_fault, part_of, run_fault
+from .planting import NoVerdict, StaleFault, Verdict, first_failure_without_fault, part_of, run_fault
 
 STAGE_TIMEOUT = 240.0
 
 
-def chosen(words: Sequence[str]) -> tuple[Fault, ...]:
-    """The faults whose names or paths contain any of the words, or all faults if there are no words."""
+def select_faults(words: Sequence[str]) -> tuple[Fault, ...]:
+    """Returns the faults whose names or paths contain any of the words, or all faults if there are no words."""
     return tuple(fault for fault in FAULTS if not words or any(word in f"{fault.name} {fault.file}" for word in words))
 
 
@@ -33,10 +33,10 @@ def run_faults(faults: Sequence[Fault], workers: int, seconds: float) -> Iterato
 
 
 def print_verdicts(verdicts: Iterator[Verdict]) -> Iterator[Verdict]:
-    """Prints each result and passes it on."""
-    for part, of_part in groupby(verdicts, lambda verdict: part_of(verdict.fault).name):
+    """Prints and yields each verdict, under a heading for its area of the code."""
+    for part, part_verdicts in groupby(verdicts, lambda verdict: part_of(verdict.fault).name):
         print(f"\n{part}", flush=True)
-        for verdict in of_part:
+        for verdict in part_verdicts:
             print(f"{verdict.seconds:6.1f} s  {verdict.fault.name}\n          {verdict}", flush=True)
             yield verdict
 
@@ -49,26 +49,26 @@ def main() -> int:
     parser.add_argument("--workers", type=int, default=os.cpu_count() or 1, help="number of parallel workers")
     parser.add_argument("--seconds", type=float, default=STAGE_TIMEOUT, help="timeout for each pytest run")
     options = parser.parse_args()
-    faults = chosen(options.words)
+    faults = select_faults(options.words)
     if not faults:
         names = "\n  ".join(fault.name for fault in FAULTS)
         print(f"error: no fault name matches; the faults are:\n  {names}", file=sys.stderr)
         return 2
-    began = time.monotonic()
+    started_at = time.monotonic()
     print(f"{len(faults)} faults, injected one at a time, and the tests that caught them:", flush=True)
     try:
         verdicts = list(print_verdicts(run_faults(faults, options.workers, options.seconds)))
-        unsound = failures_without_a_fault(verdicts, options.seconds)
+        broken_test = first_failure_without_fault(verdicts, options.seconds)
     except (StaleFault, NoVerdict) as problem:
         print(f"error: {problem}", file=sys.stderr)
         return 2
     missed = [verdict.fault.name for verdict in verdicts if not verdict.caught_by]
-    print(f"\n{len(faults) - len(missed)} of {len(faults)} faults caught in {time.monotonic() - began:.0f} s")
+    print(f"\n{len(faults) - len(missed)} of {len(faults)} faults caught in {time.monotonic() - started_at:.0f} s")
     for name in missed:
         print(f"error: no test caught {name!r}: write one that does", file=sys.stderr)
-    if unsound:
-        print(f"error: {unsound} also fails without a fault; fix that test first", file=sys.stderr)
-    return 1 if missed or unsound else 0
+    if broken_test:
+        print(f"error: {broken_test} also fails without a fault; fix that test first", file=sys.stderr)
+    return 1 if missed or broken_test else 0
 
 
 if __name__ == "__main__":

@@ -1,32 +1,32 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Mistakes in the code that deletes or replaces data. The unit tests must catch them, on temporary directories."""
+"""Faults in the code that deletes or replaces data. The unit tests must catch them, on temporary directories."""
 
 from __future__ import annotations
 
 from .fault import Fault
 
 
-def _in_operation(file: str, name: str, right: str, wrong: str) -> Fault:
-    return Fault(f"plugins/module_utils/_operations/{file}.py", name, right, wrong)
+def _in_operation(file: str, name: str, original: str, replacement: str) -> Fault:
+    return Fault(f"plugins/module_utils/_operations/{file}.py", name, original, replacement)
 
 
-def _in_module(file: str, name: str, right: str, wrong: str) -> Fault:
-    return Fault(f"plugins/module_utils/_module/{file}.py", name, right, wrong)
+def _in_module(file: str, name: str, original: str, replacement: str) -> Fault:
+    return Fault(f"plugins/module_utils/_module/{file}.py", name, original, replacement)
 
 
 DATA_FAULTS = (
     Fault(
         "plugins/module_utils/_core/backup/point_in_time.py",
-        "a replay takes half of the voters for a quorum",
+        "a replay counts half of the voters as a quorum",
         "Quorum(voters, copies).holds",
         "0 < voters <= 2 * copies",
     ),
     _in_operation("backup/backups", "retention deletes in check mode", "if not check_mode:", "if True:"),
     _in_operation(
         "member/restart",
-        "a restart awaits no voter",
+        "a restart does not wait for a voter to return",
         "    if awaits_return:\n",
         "    if awaits_return and member.is_learner:\n",
     ),
@@ -94,7 +94,7 @@ DATA_FAULTS = (
     _in_module("ca_files", "a new CA certificate is copied before its key", "not pair[0].endswith", "pair[0].endswith"),
     _in_module(
         "scheduled_backup",
-        "a timer uploads the plain backup",
+        "a timer uploads the unencrypted backup",
         "copy_offsite(command, encrypted,",
         "copy_offsite(command, snapshot,",
     ),

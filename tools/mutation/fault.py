@@ -10,9 +10,9 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Fault:
-    """`right` must occur exactly once in the file, and is replaced by `wrong`."""
+    """A bug to inject: `replacement` replaces `original`, which must occur exactly once in `file`."""
 
     file: str
     name: str
-    right: str
-    wrong: str
+    original: str
+    replacement: str

@@ -18,17 +18,17 @@ OPERATIONS = "plugins/module_utils/_operations"
 in_model = partial(Fault, f"{CORE}/state/model.py")
 in_quorum = partial(Fault, f"{CORE}/state/quorum.py")
 in_decision = partial(Fault, f"{CORE}/member/decision.py")
-in_plans = partial(Fault, f"{CORE}/member/planner.py")
+in_planner = partial(Fault, f"{CORE}/member/planner.py")
 in_addition = partial(Fault, f"{CORE}/member/addition.py")
 in_promotion = partial(Fault, f"{CORE}/member/promotion.py")
 in_preconditions = partial(Fault, f"{CORE}/refusals/preconditions.py")
-in_joiner_release = partial(Fault, f"{CORE}/member/join_version.py")
+in_join_version = partial(Fault, f"{CORE}/member/join_version.py")
 in_gate = partial(Fault, f"{CORE}/member/rolling/gate.py")
 in_versions = partial(Fault, f"{CORE}/state/versions.py")
 in_apply = partial(Fault, f"{OPERATIONS}/member/apply.py")
-in_attempts = partial(Fault, f"{OPERATIONS}/member/retries.py")
-in_changes = partial(Fault, f"{OPERATIONS}/member/executor.py")
-in_change = partial(Fault, f"{OPERATIONS}/member/request.py")
+in_retries = partial(Fault, f"{OPERATIONS}/member/retries.py")
+in_executor = partial(Fault, f"{OPERATIONS}/member/executor.py")
+in_request = partial(Fault, f"{OPERATIONS}/member/request.py")
 in_lock = partial(Fault, f"{OPERATIONS}/cluster/lock.py")
 in_liveness = partial(Fault, f"{OPERATIONS}/cluster/liveness.py")
 in_observe = partial(Fault, f"{OPERATIONS}/cluster/observe.py")
@@ -37,7 +37,7 @@ in_promises = partial(Fault, "tests/small_scope/promises.py")
 in_judgement = partial(Fault, "tests/robustness/traffic/judgement.py")
 in_member_lists = partial(Fault, "tests/robustness/traffic/member_lists.py")
 
-ARITHMETIC = (
+QUORUM_ARITHMETIC = (
     in_model(
         "learners are counted as voters",
         "return tuple(member for member in self.members if member.is_voter)",
@@ -55,12 +55,12 @@ ARITHMETIC = (
         "    if not member.is_started and not cluster.status_of(member.member_id):\n",
     ),
     in_quorum(
-        "a voter that the leader does not hear counts as healthy",
+        "a voter behind a one-way partition counts as healthy",
         "    if member.member_id in cluster.one_way_partitioned_ids:\n",
         "    if False:\n",
     ),
     in_quorum(
-        "an answer from another cluster counts as the member's",
+        "a response from another cluster counts as the member's",
         "    if status.cluster_id != cluster.cluster_id:\n",
         "    if False:\n",
     ),
@@ -73,108 +73,108 @@ ARITHMETIC = (
 )
 
 PLANNER = (
-    in_plans(
+    in_planner(
         "a learner that the voters cannot connect to is promoted",
         "            lambda: reachability.voters_can_connect(cluster, target),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "a dead learner is promoted",
         "            lambda: promotion.learner_live(cluster, target, goal.accept),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "a learner is promoted before it has caught up",
         "            lambda: promotion.learner_ready(cluster, target),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "a learner that never started is promoted",
         "            lambda: promotion.learner_started(cluster, target),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "a promotion may cost the quorum",
         "            lambda: promotion.promotion_keeps_quorum(cluster, step, target),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "a learner is promoted while a voter has never started",
         "            lambda: pending_changes.no_unstarted_voter(cluster, step),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "a member is added before the dead one is removed",
         "            lambda: addition.add_keeps_quorum(cluster, step),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "two members join at once",
         "            *pending_changes.pending_join_checks(cluster, step),\n",
         "",
     ),
-    in_plans(
-        "the release's rule on dead voters is ignored",
+    in_planner(
+        "the etcd version's rule on adding with dead voters is ignored",
         "            lambda: addition.version_allows_add(cluster, step),\n",
         "",
     ),
-    in_plans(
-        "a release without learners is asked for one",
+    in_planner(
+        "a learner is added on a version without learners",
         "            lambda: addition.learners_supported(cluster, step),\n",
         "",
     ),
-    in_plans(
-        "two members get one address",
+    in_planner(
+        "two members get the same peer URL",
         "            *joiner_checks(cluster, step, goal),\n"
         "            lambda: url_conflicts.peer_url_free(cluster, step),\n",
         "            *joiner_checks(cluster, step, goal),\n",
     ),
-    in_plans(
-        "a member joins while the members' data differ",
+    in_planner(
+        "a member joins during a CORRUPT alarm",
         "            lambda: addition.no_corrupt_alarm(cluster, step),\n",
         "",
     ),
-    in_plans(
-        "a member joins while a downgrade is on",
+    in_planner(
+        "a member joins during a downgrade",
         "        lambda: pending_changes.no_downgrade(cluster, step),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "a removal may cost the quorum",
         "            lambda: removal.removal_keeps_quorum(cluster, remove, target),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "min_fault_tolerance is ignored",
         "            lambda: removal.removal_keeps_tolerance(cluster, remove, target, goal.min_fault_tolerance),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "the only voter is removed",
         "            lambda: removal.not_last_voter(cluster, target),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "a voter is removed while another one is still joining",
         "            *pending_changes.pending_join_checks(cluster, remove, target),\n",
         "",
     ),
-    in_plans(
-        "the leader is removed before another one leads",
+    in_planner(
+        "the leader is removed before the leadership transfer",
         "Plan((*_transfer_steps(cluster, goal, target), remove), target, warnings)",
         "Plan((remove, *_transfer_steps(cluster, goal, target)), target, warnings)",
     ),
-    in_plans(
+    in_planner(
         "leadership moves to an unhealthy voter",
         "    successor = most_caught_up(cluster, tuple(voter for voter in cluster.voters if voter is not target))\n",
         "    successor = next((voter for voter in cluster.voters if voter is not target), None)\n",
     ),
-    in_plans(
-        "a member is sent to an address where it does not listen",
+    in_planner(
+        "a member gets peer URLs on which it does not listen",
         "            lambda: update.new_peer_urls_reachable(cluster, step, target),\n",
         "",
     ),
-    in_plans(
+    in_planner(
         "a learner gets new peer URLs on a release that makes it a voter",
         "            lambda: update.update_keeps_learner(cluster, target),\n",
         "",
@@ -186,17 +186,17 @@ PLANNER = (
         "goal.state == PROMOTED and target.is_voter",
     ),
     in_decision(
-        "no learner is proven to follow",
+        "a learner's liveness is never verified",
         "    if lag_of(cluster, status) > READY_LAG and codes.LEARNER_NOT_READY not in goal.accept:\n",
         "    if True:\n",
     ),
     in_promotion(
-        "an unproven learner counts for the quorum",
+        "an unverified learner counts for the quorum",
         "    verified = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids\n",
         "    verified = is_healthy(cluster, target)\n",
     ),
     in_addition(
-        "a newcomer counts as healthy before it has started",
+        "a new member counts as healthy before it has started",
         "    after = Quorum(before.voters + 1, before.healthy)\n    if after.holds:",
         "    after = Quorum(before.voters + 1, before.healthy + 1)\n    if after.holds:",
     ),
@@ -205,7 +205,7 @@ PLANNER = (
         "return check_single_cluster(cluster) or _check_quorum(cluster)",
         "return _check_quorum(cluster)",
     ),
-    in_joiner_release(
+    in_join_version(
         "a member of an older release may join", "if cluster_minor <= joiner_minor <=", "if joiner_minor <="
     ),
     in_gate(
@@ -221,75 +221,79 @@ PLANNER = (
 )
 
 APPLY_LOOP = (
-    in_changes(
-        "no second look after the lock was taken",
+    in_executor(
+        "the cluster is not observed again after the lock is acquired",
         "        return False\n\n    def renew_lock",
         "        return True\n\n    def renew_lock",
     ),
-    in_apply("no lock at all", "            if executor.ensure_lock(cluster):", "            if True:"),
+    in_apply("the lock is never acquired", "            if executor.ensure_lock(cluster):", "            if True:"),
     in_apply(
-        "the lock is not given back",
+        "the lock is not released",
         "            self._release_lock()\n\n    def _run",
         "            pass\n\n    def _run",
     ),
-    in_apply("check mode goes on", "if not verdict.steps or self._check_mode:", "if not verdict.steps:"),
+    in_apply("check mode applies the plan", "if not verdict.steps or self._check_mode:", "if not verdict.steps:"),
     in_apply(
-        "the whole plan is carried out without planning again",
+        "the whole plan is applied without replanning",
         "                self._execute(executor, verdict.steps[0], cluster)\n",
         "                for step in verdict.steps:\n                    self._execute(executor, step, cluster)\n",
     ),
-    in_apply("a removed member is still asked", "            self._pool.forget(step.member_id)\n", ""),
-    in_attempts(
-        "a lost answer is requested again without a look",
+    in_apply("a removed member is still queried", "            self._pool.forget(step.member_id)\n", ""),
+    in_retries(
+        "a change whose response was lost is not recognized as applied",
         "        if step is None or not is_done(cluster, step):",
         "        if True:",
     ),
-    in_attempts(
-        "an unknown outcome is asked for again without end",
+    in_retries(
+        "an unknown outcome is retried forever",
         "            return self._retry(error, step)\n",
         "            return Replan(0.0)\n",
     ),
-    in_attempts("retries without end", "        if self._uncertain >= MAX_UNCERTAIN_ATTEMPTS:", "        if False:"),
-    in_attempts(
+    in_retries(
+        "the retry limit is ignored", "        if self._uncertain >= MAX_UNCERTAIN_ATTEMPTS:", "        if False:"
+    ),
+    in_retries(
         "an unknown outcome counts as a failure",
         "        is_uncertain = error.sent or error.code in errors.UNCERTAIN\n",
         "        is_uncertain = False\n",
     ),
-    in_attempts(
-        "somebody else's change counts as ours",
+    in_retries(
+        "another client's change counts as this run's",
         "        if error.code in CONFLICT_ERRORS and not self._is_retry:",
         "        if False:",
     ),
-    in_attempts("the same member is asked again", "            self.rejections += 1\n", ""),
-    in_attempts(
-        "a final answer is tried again",
+    in_retries("a rejected request is retried on the same member", "            self.rejections += 1\n", ""),
+    in_retries(
+        "a permanent error is retried",
         "        return Fail(error)\n\n    def",
         "        return self._retry(error, step)\n\n    def",
     ),
-    in_attempts(
-        "an unsettled cluster is waited for without end",
+    in_retries(
+        "an unsettled cluster is awaited far beyond the timeout",
         "server_message), SETTLE_TIMEOUT_SECONDS)",
         "server_message), 10_000.0)",
     ),
-    in_attempts("the next id is asked for too early", "Replan(NEW_ID_DELAY_SECONDS)", "Replan(0.0)"),
-    in_changes("no pause between attempts", "            self._clock.sleep(decision.pause)\n", ""),
-    in_change(
+    in_retries(
+        "an addition is retried before etcd can generate a new ID", "Replan(NEW_ID_DELAY_SECONDS)", "Replan(0.0)"
+    ),
+    in_executor("no pause between attempts", "            self._clock.sleep(decision.pause)\n", ""),
+    in_request(
         "a member is asked to remove itself",
         "in _remaining_members(pool, cluster, step) if voter.is_voter]",
         "in cluster.voters if pool.member(voter.member_id)]",
     ),
-    in_change(
-        "a change is not waited for at the other members",
+    in_request(
+        "a run does not wait for the other members to apply a change",
         "        if not behind:\n",
         "        if True:\n",
     ),
     in_lock(
-        "a lost lock is taken for held",
+        "a lock counts as held after a grant with an unknown outcome",
         "            self._uncertain_grants += 1\n",
         "            self.is_unavailable = True\n            return True\n",
     ),
     in_lock(
-        "a lock that has run out is taken for held",
+        "an expired lock counts as held",
         "return self.is_unavailable or self._seconds_left() > self._request_timeout",
         "return self.is_unavailable or self._granted_at is not None",
     ),
@@ -299,7 +303,7 @@ APPLY_LOOP = (
         "        elif error.code == errors.LEASE_EXISTS:\n            return True\n",
     ),
     in_liveness(
-        "a learner that is cut off counts as one that follows",
+        "a partitioned learner counts as live",
         "    if is_same_member and status.raft_index >= wanted_index:\n",
         "    if is_same_member:\n",
     ),
@@ -309,17 +313,17 @@ APPLY_LOOP = (
         "member_list(linearizable=False, timeout=self._timeout())",
     ),
     in_observe(
-        "nobody is asked whether the leader hears it",
+        "one-way partitions are not detected",
         "one_way_partitioned_ids=_one_way_partitioned(pool, cluster, reader.source) if cluster.has_quorum else (),",
         "one_way_partitioned_ids=(),",
     ),
     in_observe(
-        "only the given endpoints are asked",
+        "only the given endpoints are queried",
         "            _query_listed_members(query, reader.confirmed)\n    if not query.statuses:",
         "    if not query.statuses:",
     ),
     in_waiting(
-        "a learner without progress is waited for to the end",
+        "a stalled learner is awaited until the overall timeout",
         "        if not learner_progress.is_stalled(watch, cluster, learner_id, now, self._stall_timeout):\n",
         "        if True:\n",
     ),
@@ -339,25 +343,29 @@ EXHAUSTIVE_CHECK = (
         "    return True\n",
     ),
     in_promises(
-        "a plan may contain what etcd refuses",
+        "a plan may contain a request that etcd rejects",
         '            broken.append(Broken(f"etcd_accepts_what_is_planned ({words})", situation, step))\n',
         "",
     ),
     in_promises(
-        "no fault comes right before a request", "    for failed in etcd.with_a_fault(before):", "    for failed in ():"
+        "no member fails right before a request",
+        "    for failed in etcd.with_a_fault(before):",
+        "    for failed in ():",
     ),
     in_promises(
-        "a plan may end half way",
+        "a plan may stop halfway",
         '            broken.append(Broken(f"a_plan_comes_to_its_end ({again.code})", situation, step))\n',
         "",
     ),
     in_promises(
-        "a goal that is not reached may be called so",
+        "an unreached goal may be reported as reached",
         "        is_reached = _is_reached(situation)\n",
         "        is_reached = True\n",
     ),
     in_promises(
-        "every refusal is justified", "    if code in FOR_THE_QUORUM and is_harmless(situation):\n", "    if False:\n"
+        "a harmless change may be refused",
+        "    if code in FOR_THE_QUORUM and is_harmless(situation):\n",
+        "    if False:\n",
     ),
 )
 
@@ -368,7 +376,7 @@ TRAFFIC = (
         "        if False:\n",
     ),
     in_judgement(
-        "a read that finds nothing is no answer",
+        "a read that finds no key is not checked",
         "        if (op.found, op.found_at) != (value, revision):\n",
         "        if op.found is not None and (op.found, op.found_at) != (value, revision):\n",
     ),
@@ -377,9 +385,9 @@ TRAFFIC = (
         "            if revisions[:1] != expected:\n",
         "            if revisions and revisions[:1] != expected:\n",
     ),
-    in_judgement("a write may be made twice", "        if len(revisions) > 1:\n", "        if False:\n"),
+    in_judgement("a write may be applied twice", "        if len(revisions) > 1:\n", "        if False:\n"),
     in_judgement(
-        "a refused write may be made all the same",
+        "a refused write may be applied",
         '        if op.outcome == "failed" and revisions:\n',
         "        if False:\n",
     ),
@@ -389,22 +397,22 @@ TRAFFIC = (
         "            if False:\n",
     ),
     in_judgement(
-        "a conditional write needs no condition",
+        "a compare-and-swap may ignore its condition",
         "        if actual != op.expected:\n",
         "        if False:\n",
     ),
     in_judgement(
-        "a write that nobody asked for is accepted",
+        "a write that no client sent is accepted",
         "                if (change.key, value) not in requested:\n",
         "                if False:\n",
     ),
     in_judgement(
-        "one unknown delete explains any number of deletions",
+        "one delete with an unknown outcome explains any number of deletions",
         "                used[key] += 1\n",
         "                pass\n",
     ),
     in_judgement(
-        "a lease may end before its time",
+        "a lease may expire early",
         "        if observed_at is None or expires_at is None or observed_at >= expires_at:\n",
         "        if True:\n",
     ),
@@ -414,7 +422,7 @@ TRAFFIC = (
         "            if False:\n",
     ),
     in_judgement(
-        "a watch may leave out a revision",
+        "a watch may skip a revision",
         "        if later != earlier + 1:\n",
         "        if later <= earlier:\n",
     ),
@@ -425,14 +433,14 @@ TRAFFIC = (
         "    return members\n",
     ),
     in_member_lists(
-        "a change whose answer was lost counts as not made",
+        "a change whose response was lost counts as not applied",
         '        if request.kind != "add" or request.member_id:\n',
         "        if request.answered < math.inf:\n",
     ),
 )
 
 FAULTS = (
-    *ARITHMETIC,
+    *QUORUM_ARITHMETIC,
     *PLANNER,
     *APPLY_LOOP,
     *EXHAUSTIVE_CHECK,

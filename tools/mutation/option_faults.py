@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Mistakes between a module's options and its requests to etcd. The unit tests must catch them."""
+"""Faults in how a module's options become requests to etcd. The unit tests must catch them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-# Copyright (c) 2026, the quorum.etcd founders
+# Copyright (c) 2026, the quorum.etcd counters
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Injects one fault into a copy of the checkout, and runs the tests that should catch it."""
@@ -24,7 +24,7 @@ from .option_faults import OPTION_FAULTS
 
 ROOT = Path(__file__).resolve().parents[2]
 NOT_COPIED = {ROOT / name for name in (".git", ".venv", ".ansible", ".cache", ".hypothesis", "build", "tests/output")}
-LINK = Path(".cache/collections/ansible_collections/quorum/etcd")
+COLLECTION_LINK = Path(".cache/collections/ansible_collections/quorum/etcd")
 """The collection's import path, relative to the checkout."""
 
 UNIT = "tests/unit/plugins/module_utils"
@@ -98,7 +98,7 @@ OPTION_PART = Part(
 )
 
 ALL_PASSED, SOME_FAILED = 0, 1
-FAILURE = re.compile(r"(?:FAILED|ERROR) (tests/.+?::.+?)(?: - .*)?")
+FAILURE_LINE = re.compile(r"(?:FAILED|ERROR) (tests/.+?::.+?)(?: - .*)?")
 
 
 class StaleFault(Exception):
@@ -118,59 +118,62 @@ class Verdict:
     seconds: float
 
     def __str__(self) -> str:
-        """The test ID without its directory."""
+        """Returns the ID of the test that caught the fault, without its directory, or "NOT CAUGHT"."""
         file, _, test = self.caught_by.partition("::")
         return f"{Path(file).name}::{test}" if self.caught_by else "NOT CAUGHT"
 
 
 def mutate(fault: Fault, source: str) -> str:
-    """The source with the fault. Raises StaleFault."""
-    found = source.count(fault.right)
-    if found == 1:
-        return source.replace(fault.right, fault.wrong)
+    """Returns the source with the fault injected. Raises StaleFault."""
+    count = source.count(fault.original)
+    if count == 1:
+        return source.replace(fault.original, fault.replacement)
     raise StaleFault(
-        f"{fault.name!r}: {fault.file} contains the original text {found} times instead of once; update the fault in "
-        f"tools/mutation, or delete it if it no longer applies. The text:\n{fault.right}"
+        f"{fault.name!r}: {fault.file} contains the original text {count} times instead of once; update the fault in "
+        f"tools/mutation, or delete it if it no longer applies. The text:\n{fault.original}"
     )
 
 
-def _not_copied(directory: str, names: list[str]) -> list[str]:
+def _ignored_names(directory: str, names: list[str]) -> list[str]:
     return [name for name in names if Path(directory, name) in NOT_COPIED]
 
 
 @contextmanager
 def checkout_with(fault: Fault | None) -> Iterator[Path]:
-    """A temporary copy of the checkout, with the fault applied if one is given. Raises StaleFault."""
+    """Yields a temporary copy of the checkout, with the fault applied if one is given. Raises StaleFault."""
     with TemporaryDirectory(prefix="quorum-etcd-fault-") as directory:
         copy = Path(directory)
-        shutil.copytree(ROOT, copy, ignore=_not_copied, dirs_exist_ok=True)
-        (copy / LINK).parent.mkdir(parents=True)
-        (copy / LINK).symlink_to(copy)
+        shutil.copytree(ROOT, copy, ignore=_ignored_names, dirs_exist_ok=True)
+        (copy / COLLECTION_LINK).parent.mkdir(parents=True)
+        (copy / COLLECTION_LINK).symlink_to(copy)
         if fault:
-            place = copy / fault.file
-            place.write_text(mutate(fault, place.read_text(encoding="utf-8")), encoding="utf-8")
+            path = copy / fault.file
+            path.write_text(mutate(fault, path.read_text(encoding="utf-8")), encoding="utf-8")
         yield copy
 
 
 def first_failure(checkout: Path, arguments: Sequence[str], seconds: float) -> str:
-    """The first failing test, or an empty string. Raises NoVerdict."""
+    """Runs pytest, and returns the first failing test, or an empty string if all pass. Raises NoVerdict."""
     command = [sys.executable, "-m", "pytest", "-x", "-q", "--hypothesis-seed=0", *arguments]
-    environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(checkout / LINK.parents[2])}
+    environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(checkout / COLLECTION_LINK.parents[2])}
     try:
-        done = subprocess.run(
+        process = subprocess.run(
             command, cwd=checkout, env=environment, capture_output=True, text=True, timeout=seconds, check=False
         )
     except subprocess.TimeoutExpired:
         raise NoVerdict(f"pytest {' '.join(arguments)} timed out after {seconds:.0f} s") from None
-    failures = [found[1] for line in done.stdout.splitlines() if (found := FAILURE.fullmatch(line))]
-    if done.returncode == ALL_PASSED:
+    failures = [match[1] for line in process.stdout.splitlines() if (match := FAILURE_LINE.fullmatch(line))]
+    if process.returncode == ALL_PASSED:
         return ""
-    if done.returncode == SOME_FAILED and failures:
+    if process.returncode == SOME_FAILED and failures:
         return failures[0]
-    raise NoVerdict(f"pytest {' '.join(arguments)} exited with code {done.returncode}:\n{done.stdout}{done.stderr}")
+    raise NoVerdict(
+        f"pytest {' '.join(arguments)} exited with code {process.returncode}:\n{process.stdout}{process.stderr}"
+    )
 
 
 def part_of(fault: Fault) -> Part:
+    """Returns the area of the code whose tests must catch the fault."""
     if fault in DATA_FAULTS:
         return DATA_PART
     if fault in OPTION_FAULTS:
@@ -179,16 +182,19 @@ def part_of(fault: Fault) -> Part:
 
 
 def run_fault(fault: Fault, seconds: float) -> Verdict:
-    """Runs the stages until a test fails, each with a timeout of `seconds`. Raises StaleFault or NoVerdict."""
-    began = time.monotonic()
+    """Injects the fault into a copy of the checkout, and runs its test stages until a test fails.
+
+    Each stage has a timeout of `seconds`. Raises StaleFault or NoVerdict.
+    """
+    started_at = time.monotonic()
     with checkout_with(fault) as checkout:
         failures = (first_failure(checkout, arguments, seconds) for arguments in part_of(fault).stages)
         caught_by = next(filter(None, failures), "")
-    return Verdict(fault, caught_by, time.monotonic() - began)
+    return Verdict(fault, caught_by, time.monotonic() - started_at)
 
 
-def failures_without_a_fault(verdicts: Iterable[Verdict], seconds: float) -> str:
-    """The first test that caught a fault but also fails on unmodified code, or an empty string."""
+def first_failure_without_fault(verdicts: Iterable[Verdict], seconds: float) -> str:
+    """Returns the first test that caught a fault but also fails on unmodified code, or an empty string."""
     tests = sorted({verdict.caught_by for verdict in verdicts if "::" in verdict.caught_by})
     if not tests:
         return ""

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Mistakes in the role's steps. The unit tests must catch them, without a container."""
+"""Faults in the role's steps. The unit tests must catch them, without a container."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from .fault import Fault
 DIRECTORY = "plugins/plugin_utils/_steps"
 
 
-def in_step(file: str, name: str, right: str, wrong: str) -> Fault:
-    return Fault(f"{DIRECTORY}/{file}.py", name, right, wrong)
+def in_step(file: str, name: str, original: str, replacement: str) -> Fault:
+    return Fault(f"{DIRECTORY}/{file}.py", name, original, replacement)
 
 
 DATA = (
@@ -40,7 +40,12 @@ DATA = (
         "step.probe(_activation_call(",
         "step.call(_activation_call(",
     ),
-    in_step("restore", "a restore kills no member", "stop_calls(step.run, kill=True)", "stop_calls(step.run)"),
+    in_step(
+        "restore",
+        "a restore stops the members instead of killing them",
+        "stop_calls(step.run, kill=True)",
+        "stop_calls(step.run)",
+    ),
     in_step(
         "recover",
         "check mode deletes the snapshot of a recovery",
@@ -89,7 +94,7 @@ QUORUM = (
     ),
     in_step(
         "reboot",
-        "a reboot asks the gate about no member",
+        "a reboot omits the member's name from the gate",
         'gate_call(step, "stoppable", step.run.member_name, accept',
         'gate_call(step, "stoppable", accept',
     ),

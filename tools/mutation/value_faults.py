@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Wrong or lost values in the arguments that the role's steps give to modules."""
+"""Faults that change or omit an argument that the role's steps pass to modules."""
 
 from __future__ import annotations
 

@@ -36,7 +36,10 @@ def run_trials(steps: Path, tests: Path, words: Sequence[str]) -> list[Trial]:
 
 
 def report(trials: Sequence[Trial], reasons: Mapping[str, str], is_complete: bool) -> int:
-    """Prints the unnoticed arguments. Returns 1 if one has no reason, or if a complete run does not need a reason."""
+    """Prints the arguments that can be dropped without a test failing, and returns the exit code.
+
+    The code is 1 if `reasons` does not excuse such an argument, or if a complete run leaves a reason unused.
+    """
     unnoticed = [trial for trial in trials if trial.gap]
     accepted = [trial for trial in unnoticed if trial.gap == NEVER_SET and trial.argument.label in reasons]
     for trial in unnoticed:

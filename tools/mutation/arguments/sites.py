@@ -34,16 +34,16 @@ class Site:
 
 
 def find_sites(directory: Path) -> list[Site]:
-    """Returns the sites in the Python files of the directory."""
+    """Returns the expressions that build module calls in the Python files of the directory."""
     functions = {}
     for path in sorted(directory.glob("*.py")):
         tree = ast.parse(path.read_text(encoding="utf-8"))
         for node in tree.body:
             if isinstance(node, ast.FunctionDef):
-                functions[f"{path.stem}.{node.name}"] = (node, _imported(tree))
+                functions[f"{path.stem}.{node.name}"] = (node, _imported_functions(tree))
     builders = {name: _OWN_PARAMETERS.get(name, set()) for name in _BUILDERS}
     while True:
-        sites = [site for name, found in functions.items() for site in _sites_in(name, *found, builders)]
+        sites = [site for name, definition in functions.items() for site in _sites_in(name, *definition, builders)]
         forwarders = {site.function for site in sites if site.forwards} - set(builders)
         if not forwarders:
             return sorted(sites)
@@ -52,7 +52,7 @@ def find_sites(directory: Path) -> list[Site]:
             builders[name] = {parameter.arg for parameter in (*parameters.args, *parameters.kwonlyargs)}
 
 
-def _imported(tree: ast.Module) -> dict[str, str]:
+def _imported_functions(tree: ast.Module) -> dict[str, str]:
     """Returns the full names of the functions that a file imports from the other steps."""
     names = {}
     for node in tree.body:
@@ -65,6 +65,10 @@ def _imported(tree: ast.Module) -> dict[str, str]:
 def _sites_in(
     name: str, function: ast.FunctionDef, imported: Mapping[str, str], builders: Mapping[str, set[str]]
 ) -> Iterator[Site]:
+    """Yields the expressions in a function that build a module call or replace its arguments.
+
+    `builders` maps each function that builds a call to its parameters that are not sent to the module.
+    """
     stem = name.partition(".")[0]
     for node in ast.walk(function):
         if not isinstance(node, ast.Call):
@@ -81,29 +85,29 @@ def _sites_in(
         if builder == "Call":
             dictionaries += node.args[1:2]
         for dictionary in dictionaries:
-            written.update(_keys(dictionary, function))
+            written.update(_literal_keys(dictionary, function))
         end = (node.end_lineno or 0, node.end_col_offset or 0)
         yield Site(f"{stem}.py", node.lineno, end, name, tuple(sorted(written)), function.args.kwarg is not None)
 
 
-def _keys(node: ast.expr, function: ast.FunctionDef) -> Iterator[str]:
+def _literal_keys(node: ast.expr, function: ast.FunctionDef) -> Iterator[str]:
     """Yields the literal keys of a dictionary, through `**`, both sides of a condition, and local variables."""
     if isinstance(node, ast.Dict):
         for key, value in zip(node.keys, node.values):
             if key is None:
-                yield from _keys(value, function)
+                yield from _literal_keys(value, function)
             elif isinstance(key, ast.Constant):
                 yield str(key.value)
     elif isinstance(node, ast.IfExp):
-        yield from _keys(node.body, function)
-        yield from _keys(node.orelse, function)
+        yield from _literal_keys(node.body, function)
+        yield from _literal_keys(node.orelse, function)
     elif isinstance(node, ast.Name):
-        assigned = _last_value(node, function)
+        assigned = _last_assigned_value(node, function)
         if assigned is not None:
-            yield from _keys(assigned, function)
+            yield from _literal_keys(assigned, function)
 
 
-def _last_value(variable: ast.Name, function: ast.FunctionDef) -> ast.expr | None:
+def _last_assigned_value(variable: ast.Name, function: ast.FunctionDef) -> ast.expr | None:
     """Returns the value of the nearest assignment to the variable above its use."""
     values = []
     for node in ast.walk(function):

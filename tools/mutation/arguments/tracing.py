@@ -30,7 +30,7 @@ class Argument:
 
     @property
     def label(self) -> str:
-        """Names the argument without a line number, as in `backup.take etcd_backup recipients`."""
+        """The argument's identifier, without a line number, as in `backup.take etcd_backup recipients`."""
         return f"{self.site.function} {self.module} {self.name}".strip()
 
 
@@ -40,19 +40,22 @@ class _TracedArguments(dict):  # type: ignore[type-arg]
     def __init__(self, arguments: Mapping[str, Any], chain: Sequence[Site], earlier: Sequence[Site] = ()) -> None:
         super().__init__(arguments)
         self.chain = chain
-        # Those of the call whose arguments these replace.
+        # The sites of the original call, if `_replace` has replaced its arguments.
         self.earlier = earlier
 
 
 @functools.cache
-def _position(code: CodeType, offset: int) -> tuple[Path, tuple[int | None, int | None]]:
+def _expression_end(code: CodeType, offset: int) -> tuple[Path, tuple[int | None, int | None]]:
     """Returns the file and the end of the expression that a frame is evaluating."""
     _line, end_line, _column, end_column = next(itertools.islice(code.co_positions(), offset // 2, None))
     return Path(code.co_filename).resolve(), (end_line, end_column)
 
 
 class Tracer:
-    """Set `test` to the running test, and `dropped` to the argument that its modules must not get."""
+    """A recorder of the module arguments that each test sends, which can also withhold one argument.
+
+    Set `test` to the running test, and `dropped` to the argument to withhold.
+    """
 
     def __init__(self, directory: Path) -> None:
         self.test = ""
@@ -77,27 +80,27 @@ class Tracer:
         arguments_of = step_class._arguments
 
         def traced_construct(cls: Any, module: str, args: Mapping[str, Any], *more: Any, **fields: Any) -> Any:
-            return construct(cls, module, _TracedArguments(args, self._chain()), *more, **fields)
+            return construct(cls, module, _TracedArguments(args, self._sites_on_stack()), *more, **fields)
 
         def traced_replace(call: Any, **fields: Any) -> Any:
             if "args" in fields:
                 earlier = [*call.args.chain, *call.args.earlier]
-                fields["args"] = _TracedArguments(fields["args"], self._chain(), earlier)
+                fields["args"] = _TracedArguments(fields["args"], self._sites_on_stack(), earlier)
             return replace(call, **fields)
 
         def traced_arguments(step: Any, call: Any) -> Any:
-            return arguments_of(step, replace(call, args=self._send(call.module, call.args)))
+            return arguments_of(step, replace(call, args=self._record_and_drop(call.module, call.args)))
 
         call_patch = mock.patch.multiple(call_class, __new__=traced_construct, _replace=traced_replace)
         with call_patch, mock.patch.object(step_class, "_arguments", traced_arguments):
             yield
 
-    def _chain(self) -> list[Site]:
+    def _sites_on_stack(self) -> list[Site]:
         """Returns the sites on the stack, up to the first whose function does not forward arguments."""
         chain = []
         frame = inspect.currentframe()
         while frame:
-            path, end = _position(frame.f_code, frame.f_lasti)
+            path, end = _expression_end(frame.f_code, frame.f_lasti)
             if path.parent == self._directory:
                 site = self._sites.get((path.name, (end[0] or 0, end[1] or 0)))
                 if site is None:
@@ -108,7 +111,7 @@ class Tracer:
             frame = frame.f_back
         return chain
 
-    def _send(self, module: str, arguments: _TracedArguments) -> dict[str, Any]:
+    def _record_and_drop(self, module: str, arguments: _TracedArguments) -> dict[str, Any]:
         """Records the arguments, and returns them without the dropped one."""
         sent = dict(arguments)
         if not arguments.chain:

@@ -32,7 +32,10 @@ class Trial:
 
 
 class Trials:
-    """Tries the arguments whose labels contain any of the words, or all of them. `error` invalidates the results."""
+    """A pytest plugin that drops each module argument in turn, and records whether a test fails.
+
+    `words`, if not empty, selects the arguments by label. If `error` is set, the results are invalid.
+    """
 
     def __init__(self, tracer: Tracer, words: Sequence[str]) -> None:
         self.results: list[Trial] = []
@@ -45,17 +48,17 @@ class Trials:
         self._noticed: dict[str, int] = {}
 
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
-        """Replaces pytest's own loop."""
+        """Runs the trials instead of pytest's own test loop."""
         self._items = {item.nodeid: item for item in session.items}
         try:
             if session.testsfailed:
                 raise NoVerdict("the tests cannot be collected")
-            self._try_all()
+            self._run_trials()
         except NoVerdict as problem:
             self.error = str(problem)
         return True
 
-    def _try_all(self) -> None:
+    def _run_trials(self) -> None:
         failure = self._first_failure(list(self._items))
         if failure is not None:
             raise NoVerdict(f"{failure.nodeid} fails although no argument is dropped:\n{failure.longreprtext}")
@@ -63,23 +66,24 @@ class Trials:
         gc.freeze()
         for argument, tests in self._tracer.senders().items():
             if not self._words or any(word in argument.label for word in self._words):
-                self.results.append(self._try(argument, tests))
-        unsound = self._in_child(None, sorted(self._noticed))
-        if unsound:
-            raise NoVerdict(f"{unsound} fails when it is repeated, although no argument is dropped")
+                self.results.append(self._run_trial(argument, tests))
+        broken_test = self._first_failure_in_fork(None, sorted(self._noticed))
+        if broken_test:
+            raise NoVerdict(f"{broken_test} fails when it is repeated, although no argument is dropped")
 
-    def _try(self, argument: Argument, tests: set[str]) -> Trial:
+    def _run_trial(self, argument: Argument, tests: set[str]) -> Trial:
+        """Drops the argument, and repeats the tests that send it until one fails."""
         if not tests:
             return Trial(argument, NEVER_SET if argument.name else NOT_REACHED)
         # A test that has noticed the previous argument probably notices this one too.
         ordered = sorted(tests, key=lambda test: (-self._noticed.get(test, -1), self._seconds[test]))
-        failed = self._in_child(argument, ordered)
+        failed = self._first_failure_in_fork(argument, ordered)
         if not failed:
             return Trial(argument, NOT_CHECKED)
         self._noticed[failed] = len(self.results)
         return Trial(argument)
 
-    def _in_child(self, dropped: Argument | None, tests: Sequence[str]) -> str:
+    def _first_failure_in_fork(self, dropped: Argument | None, tests: Sequence[str]) -> str:
         """Returns the first test that fails without the argument, or an empty string. Raises NoVerdict."""
         reader, writer = os.pipe()
         child = os.fork()
@@ -101,11 +105,12 @@ class Trials:
         return failed
 
     def _first_failure(self, tests: Sequence[str]) -> pytest.TestReport | None:
-        for test, following in zip(tests, [*tests[1:], ""]):
+        """Runs and times the tests in order. Returns the report of the first failure, or None if all pass."""
+        for test, next_test in zip(tests, [*tests[1:], ""]):
             self._tracer.test = test
-            began = time.process_time()
-            reports = runtestprotocol(self._items[test], log=False, nextitem=self._items.get(following))
-            self._seconds[test] = time.process_time() - began
+            started_at = time.process_time()
+            reports = runtestprotocol(self._items[test], log=False, nextitem=self._items.get(next_test))
+            self._seconds[test] = time.process_time() - started_at
             for report in reports:
                 if report.failed:
                     return report
