@@ -8,25 +8,25 @@ import typing as t
 
 from ansible.errors import AnsibleActionFail
 
+from ..module_utils._core.refusals.refusal import Refusal
 from ..module_utils._core.role.clients import client_checks
 from ..module_utils._core.role.existing import adoption
 from ..module_utils._core.role.run import cluster_checks
-from ..module_utils._core.role.run.state import OPTIONS
+from ..module_utils._core.role.run.state import OPTIONS, Run
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._role_values import VALUES
 from ..plugin_utils._scope import EACH_HOST, reads
 from ..plugin_utils._step import End, Step
 
-# The checks that need nothing but the state of the run.
-_RULES = (
-    adoption.adoptable_group,
-    client_checks.client_preflight,
-    cluster_checks.check_monitoring_targets,
-    cluster_checks.check_plan_scope,
-    cluster_checks.check_reachable_hosts,
-    cluster_checks.check_tls_options,
-)
-CHECKS = {rule.__name__: rule for rule in _RULES}
+# The checks that need nothing but the state of the run, by their released values of the option `name`.
+CHECKS: t.Mapping[str, t.Callable[[Run], t.Iterable[Refusal]]] = {
+    "adoptable_group": adoption.adoptable_group,
+    "client_preflight": client_checks.client_preflight,
+    "monitoring_targets": cluster_checks.check_monitoring_targets,
+    "plan_scope": cluster_checks.check_plan_scope,
+    "reachable_hosts": cluster_checks.check_reachable_hosts,
+    "tls_options": cluster_checks.check_tls_options,
+}
 ARGUMENTS = {
     "name": {"type": "str", "required": True, "choices": sorted(CHECKS)},
     "value": {"type": "str", "choices": sorted(VALUES)},
