@@ -55,12 +55,13 @@ _ONLY_ON_CONTROLLER: t.Mapping[str, converters.Converter] = {
 
 
 class ActionModule(Action):
-    """Takes a snapshot in the task's remote temporary directory, fetches and verifies it, and removes old backups."""
+    """The action that takes a snapshot on a host, fetches and verifies it, and removes old backups."""
 
     TRANSFERS_FILES = True
     _supports_check_mode = True
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
+        """Takes a backup into the controller's directory `dest`, or rehearses a restore of the backup `src`."""
         directory = os.path.expanduser(str(self._task.args.get("dest") or "").strip())
         if not os.path.isabs(directory):
             return {"failed": True, "msg": _NO_DIRECTORY.format(directory)}
@@ -96,14 +97,13 @@ class ActionModule(Action):
                 raise Refused(refusal)
         if self._task.check_mode:
             return {**host_result, "diff": _backup_diff(f"a new file in {directory}")}
+        size = host_result["snapshot"]["size"]
         if not recipients:
-            with staging_file(directory, host_result["snapshot"]["size"]) as path:
+            with staging_file(directory, size) as path:
                 snapshot = store_snapshot(self._fetch_snapshot(arguments, task_vars, path, host_result), directory)
             return _finish_backup(snapshot, host_result, arguments, self.context)
         # The backup directory may be mirrored off-site, so it never has plaintext.
-        with _plaintext.temporary_directory() as work_dir, staging_file(
-            work_dir, host_result["snapshot"]["size"]
-        ) as path:
+        with _plaintext.temporary_directory() as work_dir, staging_file(work_dir, size) as path:
             fetched = self._fetch_snapshot(arguments, task_vars, path, host_result)
             with progress(lambda: "Encrypting the backup"):
                 snapshot = store_encrypted(fetched, directory, recipients)
@@ -144,7 +144,8 @@ class ActionModule(Action):
                 stack.enter_context(refusals_naming(plain_path, path))
             skip_hash_check = arguments.get("skip_hash_check", False)
             snapshot = stack.enter_context(open_snapshot(plain_path, None, arguments.get("max_size"), skip_hash_check))
-            _warn(record_warnings(snapshot if plain_path == path else path))
+            stored_backup = snapshot if plain_path == path else path
+            _warn(record_warnings(stored_backup))
             snapshot_fields = {
                 "snapshot": snapshot_data(snapshot._replace(path=path)),
                 "seconds": None,
@@ -177,7 +178,10 @@ def _parse_arguments(task_args: Result) -> Result:
 
 
 def _finish_backup(snapshot: Snapshot, host_result: Result, arguments: Result, context: str) -> Result:
-    """Copies a fetched backup off-site, records the results, and applies retention unless the rehearsal failed."""
+    """Copies a fetched backup off-site, records the outcome, and applies retention unless the rehearsal failed.
+
+    Returns the task's result, which is a failure if the restore rehearsal or the off-site copy has failed.
+    """
     result = {**host_result, "snapshot": snapshot_data(snapshot), "removed": [], "diff": _backup_diff(snapshot.path)}
     rehearsal_error = host_result["msg"] if "refusal" in host_result else None
     offsite_error = copy_offsite(arguments["offsite_command"], snapshot, arguments.get("offsite_timeout", 0), context)

@@ -18,11 +18,12 @@ from ..plugin_utils._target import CONTROLLER_CONNECTION
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Runs the module etcd_ca_info, and decrypts ansible-vault keys for it, which only the controller can do."""
+    """The action of etcd_ca_info. It decrypts ansible-vault keys for the module, which only the controller can do."""
 
     _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        """Reads the CAs. If they are on the controller with ansible-vault keys, reads them again, decrypted."""
         conceal_commands(self._connection)
         result = super().run(tmp, task_vars)
         ca_info = self._read_cas(self._task.args, task_vars)

@@ -12,7 +12,7 @@ from ..plugin_utils._play import strategy_problems
 
 
 class ActionModule(Action):
-    """Runs the module, unless the play's strategy would make each host apply its own plan."""
+    """The action of the planning modules. It refuses a play strategy with which each host would apply its own plan."""
 
     _supports_check_mode = True
 

@@ -26,7 +26,7 @@ CONTROLLER_OPTIONS = {name: OPTIONS[name] for name in ("state", "ttl", "wait_tim
 
 
 class ActionModule(Action):
-    """Takes, renews or releases a host's run lease, which excludes other playbook runs.
+    """The action that takes, renews or releases a host's run lease, which excludes other playbook runs.
 
     It identifies this run to the module, takes over from a dead run on this controller, and waits for a live one.
     The host is not contacted if this run has just taken or renewed its lease.
@@ -35,6 +35,7 @@ class ActionModule(Action):
     _supports_check_mode = True
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
+        """Updates the host's lease, unless the earlier result in the option `last` shows a recent renewal."""
         try:
             self._task.args = parse_options(CONTROLLER_OPTIONS, self._task.args, Display().warning)
         except InvalidOption as problem:

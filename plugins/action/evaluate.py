@@ -19,12 +19,13 @@ ARGUMENTS = {
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Evaluates each variable once. Ansible would evaluate it and its dependencies at every reference."""
+    """The action that evaluates variables once. Ansible would evaluate them again at every reference."""
 
     TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        """Returns the values of `variables`, or fails with any messages in the variable that `problems` names."""
         result = super().run(tmp, task_vars)
         _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         variables = {**(task_vars or {}), "ansible_search_path": self._task.get_search_path()}

@@ -21,7 +21,7 @@ OPTIONS = {"certificates": {"type": "list", "elements": "dict", "required": True
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Validates the user's own certificates and keys on the controller."""
+    """The action that validates the user's own certificates and keys on the controller."""
 
     TRANSFERS_FILES = False
     _requires_connection = False

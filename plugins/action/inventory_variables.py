@@ -27,12 +27,13 @@ _HEADER = "# Written by quorum.etcd.adopt.\n"
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Appends variables to the inventory's host_vars and group_vars files, unless those already define them."""
+    """The action that appends variables to the inventory's host_vars and group_vars files, where they are missing."""
 
     TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        """Saves the variables of `hosts` and `groups` below `directory`. Returns the changed files and the new text."""
         result = super().run(tmp, task_vars)
         _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         # Converts Ansible's own types to plain ones.

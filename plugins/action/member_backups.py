@@ -8,4 +8,4 @@ from ..plugin_utils._staging import StagingAction
 
 
 class ActionModule(StagingAction):
-    """Runs the module member_backups, and transfers its snapshots between the host and the controller."""
+    """The action of the module member_backups. It transfers snapshots between the host and the controller."""

@@ -18,7 +18,7 @@ from ..plugin_utils._transfer import Transfer, at_link_speed
 
 
 class ActionModule(Action):
-    """Transfers the archive to the task's temporary directory on the host, and runs the module."""
+    """The action that copies an etcd release archive to the host, where the module member_binaries unpacks it."""
 
     TRANSFERS_FILES = True
 
@@ -66,7 +66,8 @@ class ActionModule(Action):
             self._fixup_perms2((shell.tmpdir, remote_path), execute=False)
         # get_url also verifies an uploaded archive whose checksum is a URL.
         if is_url or "://" in checksum:
-            request = {"url": source if is_url else f"file://{remote_path}", "dest": remote_path, "checksum": checksum}
+            url = source if is_url else f"file://{remote_path}"
+            request = {"url": url, "dest": remote_path, "checksum": checksum}
             with progress(lambda: f"Downloading the archive to {host}"):
                 fetched: Result = self._execute_module("ansible.legacy.get_url", request, task_vars=task_vars)
             if fetched.get("failed"):

@@ -14,7 +14,7 @@ from ..plugin_utils._secrecy import conceal_commands
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Runs the module member_discovery_info, and parses the YAML files that it finds on the host.
+    """The action of the module member_discovery_info. It parses the YAML files that the module finds on the host.
 
     A manifest can name another file, so the module runs again until no file is left unparsed.
     """

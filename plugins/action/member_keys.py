@@ -8,4 +8,4 @@ from ..plugin_utils._staging import StagingAction
 
 
 class ActionModule(StagingAction):
-    """Runs the module member_keys, and transfers the keys that were selected from a backup."""
+    """The action of the module member_keys. It uploads the keys that the controller has selected from a backup."""

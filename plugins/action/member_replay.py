@@ -8,4 +8,4 @@ from ..plugin_utils._staging import StagingAction
 
 
 class ActionModule(StagingAction):
-    """Runs the module member_replay, and transfers its snapshots between the controller and the host."""
+    """The action of the module member_replay. It uploads the module's input file, such as a snapshot, to the host."""

@@ -15,7 +15,10 @@ from ..plugin_utils._progress import progress
 
 
 class ActionModule(Action):
-    """Downloads a release in a module on the controller: on macOS, a network call can crash Ansible's forked worker."""
+    """The action that downloads an etcd release to the controller.
+
+    A module does the download, because on macOS a network call can crash Ansible's forked worker.
+    """
 
     _requires_connection = False
 

@@ -34,7 +34,7 @@ ARGUMENTS = {
 
 
 class ActionModule(Action):
-    """Runs the role's check `name`, and fails with its refusals. If it passes, returns the requested role `value`."""
+    """The action that runs the role's check `name`. It fails with the refusals, or returns the requested `value`."""
 
     _requires_connection = False
 

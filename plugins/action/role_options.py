@@ -54,11 +54,12 @@ ARGUMENTS = {
 
 
 class ActionModule(Action):
-    """Builds a host's options: parses the variables, completes them from the host, and has the core verify them."""
+    """The action that parses the role's variables into a host's options, adds discovered values, and verifies them."""
 
     TRANSFERS_FILES = False
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
+        """Returns the role's options for this host, a refusal, or in the role a `connection_error` for the host."""
         _valid, self._arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         self._entry_point = entry_points.selected_operation(self._arguments["entry_point"], task_vars)
         self._operation = OPERATIONS[self._entry_point]
@@ -218,7 +219,7 @@ class ActionModule(Action):
             Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
 
     def _survey_directories(self, inputs: Inputs) -> Data:
-        """Describes the candidates for the default CA and backup directories; empty if no default is used."""
+        """Returns the controller's directories that may hold the CAs and backups; empty if there is no choice."""
         if not default_directories(inputs.options):
             return {}
         values = {**inputs.parsed.values, "etcd_cluster_name": directory_name(inputs.options)}

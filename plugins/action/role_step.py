@@ -26,7 +26,7 @@ for _file in pkgutil.iter_modules(_steps.__path__):
 
 
 class ActionModule(Action):
-    """Runs one step of the role: the function in plugin_utils/_steps that the argument `name` selects."""
+    """The action that runs one step of the role: the function in plugin_utils/_steps that `name` selects."""
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         """Renews the run leases that the step needs, runs the step, and adds a diagnosis if it fails."""

@@ -18,7 +18,7 @@ ARGUMENTS: dict[str, t.Any] = {}
 
 
 class ActionModule(Action):
-    """Reports the summary of a run of the role."""
+    """The action that reports the summary of a run of the role."""
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         self.validate_argument_spec(argument_spec=ARGUMENTS)

@@ -13,7 +13,7 @@ ARGUMENTS: dict[str, t.Any] = {"text": {"type": "str", "required": True}}
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Prints text verbatim. Modules, including debug, can only print JSON."""
+    """The action that prints text verbatim. Modules, including debug, can only print JSON."""
 
     TRANSFERS_FILES = False
     _requires_connection = False

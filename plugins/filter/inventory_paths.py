@@ -51,7 +51,7 @@ import typing as t
 
 
 def inventory_paths(directory: str, sources: t.Sequence[str], cluster: t.Any = "etcd") -> dict[str, str]:
-    """Returns the default locations of a cluster's CAs and backups on the controller, for an inventory."""
+    """Returns the directories for an inventory's group_vars and host_vars, its other files, and the cluster's CAs."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.options import inventory_paths as rules
 

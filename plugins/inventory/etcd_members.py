@@ -192,12 +192,9 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
     def _parse_config(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
         """Parses the inventory file like a module's options. Ansible alone would read a misspelled boolean as false."""
         definitions = self.option_definitions
+        booleans = [name for name, option in definitions.items() if option.get("type") in ("bool", "boolean")]
         spec = {
-            **{
-                name: {"type": "bool"}
-                for name, option in definitions.items()
-                if option.get("type") in ("bool", "boolean")
-            },
+            **{name: {"type": "bool"} for name in booleans},
             **{name: definitions[name] for name in ("hostname_from", "ansible_host_from", "group")},
             **CONNECTION,
         }

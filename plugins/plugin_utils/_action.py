@@ -106,7 +106,10 @@ class Action(ActionBase):  # type: ignore[misc]
         return controller_target(self)
 
     def _execute(self, variables: dict[str, t.Any]) -> Result:
-        """Calls `execute`, for a host outside --limit with that host's variables. Refuses if a task was skipped."""
+        """Calls `execute`, with the variables of a host outside --limit if the task stands in for such a host.
+
+        Returns a refusal if the action needs the result of an earlier task that was skipped.
+        """
         try:
             if EXCLUDED_HOST not in variables:
                 return self.execute(variables)
@@ -116,7 +119,7 @@ class Action(ActionBase):  # type: ignore[misc]
             return {"failed": True, **refusal_result(task_skipped(str(missing)))}
 
     def _advice_context(self, task_vars: dict[str, t.Any]) -> str:
-        """Returns for whom advice is worded: a module's user, or the role's on its own or another tool's cluster."""
+        """Returns how to word advice: MODULE outside the role, FOREIGN for another tool's cluster, or else PLAYBOOK."""
         if task_vars.get("ansible_role_name") != ROLE:
             return advice.MODULE
         run = Run(task_vars, self._templar.template)
@@ -129,9 +132,9 @@ class Action(ActionBase):  # type: ignore[misc]
     def _shortens_failure(self, task_vars: dict[str, t.Any]) -> bool:
         """Returns whether to print a failure as a short text, instead of the whole result."""
         # The default callback would print the whole result as one line. Other callbacks, and -v, get all of it.
-        is_default = constants.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
-        is_read = CALLER_CONTEXT in task_vars or self._task.ignore_errors or self._task.no_log
-        return is_default and IN_PLAYBOOK in task_vars and not is_read and not Display().verbosity
+        has_default_callback = constants.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
+        keeps_result = CALLER_CONTEXT in task_vars or self._task.ignore_errors or self._task.no_log
+        return has_default_callback and IN_PLAYBOOK in task_vars and not keeps_result and not Display().verbosity
 
 
 def show(text: str) -> Result:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Packs files of module_utils with their imports, for the program that the timers run."""
+"""The packaging of module_utils files and their imports into the ZIP program that runs a host's scheduled jobs."""
 
 from __future__ import annotations
 

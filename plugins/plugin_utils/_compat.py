@@ -68,7 +68,7 @@ def inventory_variables(task: t.Any, loader: t.Any, name: str, paths: t.Iterable
 
 
 def play_of(task: t.Any) -> t.Any:
-    """Returns the task's play. 2.14 has no method for that."""
+    """Returns the task's play, also on ansible-core 2.14, which has no method for that."""
     if hasattr(task, "get_play"):
         return task.get_play()
     parent = task._parent
@@ -78,10 +78,11 @@ def play_of(task: t.Any) -> t.Any:
 
 
 def has_default_value(plugin: t.Any, option: str, variables: Data | None = None) -> bool:
-    """Returns whether the user has left a plugin's option unset. Before 2.16, only the configuration manager knows."""
+    """Returns whether the user has left a plugin's option unset."""
     if hasattr(plugin, "get_option_and_origin"):
         _value, origin = plugin.get_option_and_origin(option, variables)
     else:
+        # Before ansible-core 2.16, only the configuration manager knows the origin.
         _value, origin = constants.config.get_config_value_and_origin(
             option, plugin_type=plugin.plugin_type, plugin_name=plugin._load_name, variables=variables
         )
@@ -90,7 +91,8 @@ def has_default_value(plugin: t.Any, option: str, variables: Data | None = None)
 
 @contextlib.contextmanager
 def temporary_options(plugin: t.Any, **options: str) -> t.Iterator[None]:
-    """Sets a plugin's options within the block. `set_option` could not restore the origins that newer versions keep."""
+    """Sets a plugin's options within the block, and restores them afterward."""
+    # `set_option` could not restore the origins of the values, which newer versions of ansible-core keep.
     before = {name: dict(getattr(plugin, name)) for name in ("_options", "_origins") if hasattr(plugin, name)}
     try:
         for name, value in options.items():
@@ -102,12 +104,13 @@ def temporary_options(plugin: t.Any, **options: str) -> t.Iterator[None]:
 
 
 def new_connection(name: str, play_context: t.Any) -> t.Any:
-    """Loads a connection plugin. 2.14 requires the argument `new_stdin`, which later versions ignore."""
+    """Returns a new instance of the connection plugin `name`."""
+    # ansible-core 2.14 requires `new_stdin`, which later versions ignore.
     return plugin_loader.connection_loader.get(name, play_context, new_stdin=None)
 
 
 class Loop:
-    """The state of the current task's loop, with which a condition can replace `break_when`, which needs 2.18.
+    """The state of the current task's loop, with which `when` can replace the `break_when` of ansible-core 2.18.
 
     The items of a loop run in one process, which ends with the task. A registered variable would not do, because older
     versions do not register the result of an unreachable host.
@@ -138,7 +141,8 @@ def overlooked_failures(task: t.Any, host_name: str) -> list[str]:
 
 
 def _play_iterator() -> t.Any:
-    """Returns the strategy's state of all hosts. A worker is forked from the strategy, and so has its call stack."""
+    """Returns the strategy's PlayIterator, which has the state of all hosts, or None if it is not found."""
+    # A worker is forked from the strategy, and so has its call stack.
     frame = inspect.currentframe()
     while frame:
         if frame.f_code.co_name == "run" and isinstance(frame.f_locals.get("iterator"), PlayIterator):

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gives the validation of the role's variables access to the inventory and to the files on the controller."""
+"""Access to the inventory and the controller's files, for the validation of the role's variables."""
 
 from __future__ import annotations
 
@@ -22,7 +22,11 @@ Search = t.Callable[[str, str], str]
 def describe_controller(
     task_vars: t.Mapping[str, t.Any], may_be_absent: list[str], search: Search, derive: t.Callable[[str], t.Any]
 ) -> Controller:
-    """Returns the controller as a task sees it. `derive` evaluates an internal variable of the role."""
+    """Returns a task's view of the inventory, the play and the controller's files.
+
+    The hosts in `may_be_absent` count as part of the run even if the play lacks them. `derive` evaluates an internal
+    variable of the role.
+    """
     return Controller(
         host=task_vars["inventory_hostname"],
         groups=task_vars["groups"],

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs a task for a host outside --limit."""
+"""The execution of a task on behalf of a host that --limit excludes from the play."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ..module_utils._core.role.run.state import EXCLUDED_HOST, PREFIX, Run
 
 Variables = t.Dict[str, t.Any]
 
-_SHARED = (EXCLUDED_HOST, f"{PREFIX}excluded_options", f"{PREFIX}ca", "ansible_search_path")
+_SHARED_VARIABLES = (EXCLUDED_HOST, f"{PREFIX}excluded_options", f"{PREFIX}ca", "ansible_search_path")
 
 
 def as_excluded_host(
@@ -29,7 +29,7 @@ def as_excluded_host(
     original = templar.available_variables
     host_variables = {
         **of_host,
-        **{name: variables[name] for name in _SHARED if name in variables},
+        **{name: variables[name] for name in _SHARED_VARIABLES if name in variables},
         **Run(variables, templar.template).excluded.get(host, {}),
     }
     templar.available_variables = host_variables

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks certificates in the controller's process, so that decrypted keys are never module arguments."""
+"""Checks of the user's own certificates. They run in process, so that decrypted keys are never module arguments."""
 
 from __future__ import annotations
 

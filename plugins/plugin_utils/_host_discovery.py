@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads from a host what the defaults of the role's variables depend on: its etcd instances and its addresses."""
+"""The discovery of a host's etcd instances and addresses, on which the defaults of the role's variables depend."""
 
 from __future__ import annotations
 

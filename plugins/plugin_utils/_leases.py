@@ -33,15 +33,19 @@ class Held(t.NamedTuple):
     wait_timeout: float
     # The run that held the lease before.
     previous_run: str
+    # The controller's uptime at the last renewal, in seconds.
     renewed_at: float | None
+    # Whether the cleanup must start the units that have stopped with etcd's unit.
     has_unit: bool
+    # The file that tracks a change to the member's files, which the cleanup must end.
     change_record: str = ""
+    # The directory that the cleanup must delete.
     staging_dir: str = ""
     # A step on this host has failed the run.
     has_failed: bool = False
-    # The option `flush` of the release.
+    # The `paths` and `trees` to flush to disk when the lease is released.
     flush: dict[str, list[str]] | None = None
-    # The run fails if that flush does.
+    # Whether a failure to flush fails the run.
     requires_flush: bool = True
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Builds the input of the diagnosis from the module results that a filter is given."""
+"""The conversion of the module results that a filter receives to the input of the cluster diagnosis."""
 
 from __future__ import annotations
 

@@ -87,7 +87,8 @@ def remove_leftovers() -> None:
             process, start, machine = path.name.split("_", 3)[1:]
             is_old = time.time() - path.stat().st_mtime > SECONDS_PER_DAY
             # Another machine may share the home directory. Its runs count as dead after a day.
-            is_dead = Processes().is_dead(int(process), start) if machine == socket.gethostname() else is_old
+            is_local = machine == socket.gethostname()
+            is_dead = Processes().is_dead(int(process), start) if is_local else is_old
             if is_dead:
                 shutil.rmtree(path)
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks the keywords of the play that runs the role."""
+"""Checks of the strategy, hosts and keywords of the play that runs the role."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reports on a long step while it runs. Ansible prints nothing until a task has ended."""
+"""Progress messages for a long task. Ansible itself prints nothing until a task has ended."""
 
 from __future__ import annotations
 
@@ -14,12 +14,14 @@ import typing as t
 from ansible.utils.display import Display
 
 INTERVAL_SECONDS = 10.0
+# The description of each open `progress` block, the innermost last.
 _NESTED: list[t.Callable[[], str]] = []
 
 
 @functools.lru_cache
 def task_start() -> float:
-    """Returns when the task began, which is the first call: Ansible forks a process for each task and host."""
+    """Returns the monotonic time at which the current task began."""
+    # The first call is cached for this task only, because Ansible forks a process for each task and host.
     return time.monotonic()
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Evaluates the role's variables for one host, with discovered values in place of the defaults."""
+"""The evaluation of the role's variables for one host, with discovered values in place of the defaults."""
 
 from __future__ import annotations
 
@@ -126,7 +126,7 @@ class RoleVariables:
             origins=sources.origins_of(definitions, _is_same),
             in_inventory=dict(in_inventory),
             playbooks=_own_playbooks(task),
-            inventories=[Path(path).name + ("/" if os.path.isdir(path) else "") for path in paths],
+            inventories=[_inventory_name(path) for path in paths],
             extra_files=files,
             adoptable=[name for name in sources.RECORDED if name in values and values[name] != defaults.get(name)],
         )
@@ -147,7 +147,10 @@ class RoleVariables:
     def unsaved(
         self, short_names: t.Iterable[str], parsed: parser.Parsed, overrides: t.Iterable[str]
     ) -> dict[str, t.Any]:
-        """Returns those of the named variables that the inventory lacks, each with `value` and `is_default`."""
+        """Returns the named variables whose values come from discovery, extra variables or the role's `overrides`.
+
+        The inventory lacks those values. Each entry has `value` and `is_default`. Names have no role prefix.
+        """
         extra = {*extra_variables(self._loader), *(PREFIX + name for name in overrides)}
         values = {**parsed.values, DEFAULT_ADDRESS: ""}
         unsaved = {}
@@ -157,6 +160,13 @@ class RoleVariables:
                 is_default = name not in extra and parser.TYPES[name](self.evaluate(name, values)) == values[name]
                 unsaved[short_name] = {"value": values[name], "is_default": is_default}
         return unsaved
+
+
+def _inventory_name(path: str) -> str:
+    """Returns the base name of an inventory source, with a trailing slash for a directory."""
+    if os.path.isdir(path):
+        return f"{Path(path).name}/"
+    return Path(path).name
 
 
 def _load_extra_files(loader: t.Any) -> list[tuple[str, t.Mapping[str, t.Any]]]:

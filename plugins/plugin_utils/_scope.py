@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a step declares where it runs and whether it writes. `Step` enforces both."""
+"""The decorators with which a step of the role declares where it runs and whether it writes. `Step` enforces both."""
 
 from __future__ import annotations
 

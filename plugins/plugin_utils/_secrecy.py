@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps secrets out of Ansible's verbose output and its log.
+"""The functions that keep secrets out of Ansible's verbose output and its log.
 
 At -vvv a connection prints each command with its environment variables, and up to ansible-core 2.21 SSH also prints the
 raw result of each module. `no_log` is no remedy: it leaves the command visible, and hides why a host is unreachable.

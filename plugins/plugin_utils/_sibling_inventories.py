@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds other inventories whose cluster has the same name, and so the same default directories.
+"""The search for other inventories whose cluster has the same name, and so the same CA and backup directories.
 
 Ansible is not asked to load them, because it would run their scripts and plugins.
 """
@@ -60,20 +60,18 @@ def sibling_inventories(inventory: Inventory, base: Path) -> list[str]:
     if base != inventory.file.parent.resolve():
         for directory in beside:
             below += glob_paths(directory, "*")
-    return [
-        *(
-            str(path)
-            for path in beside
-            if _has_cluster_of_same_name(path, inventory) and not _has_our_host(path, inventory)
-        ),
-        *(str(path) for path in below if path not in own_paths and _has_cluster_of_same_name(path, inventory)),
+    siblings = [
+        path for path in beside if _has_cluster_of_same_name(path, inventory) and not _has_our_host(path, inventory)
     ]
+    siblings += [path for path in below if path not in own_paths and _has_cluster_of_same_name(path, inventory)]
+    return [str(path) for path in siblings]
 
 
 def _has_cluster_of_same_name(file: Path, inventory: Inventory) -> bool:
     """Returns whether the file looks like an inventory with an etcd cluster of the same name as in `inventory`."""
     text = text_of(file) if file.suffix in _SUFFIXES else ""
     group = f"(etcd|{re.escape(inventory.group)})"
+    # A section of an INI or TOML file, or a YAML or JSON key that has `hosts`, `children` or `vars`.
     lists_group = re.search(rf'(?m)^\[{group}[\]:.]|\b{group}"?:(\s|\{{|#.*$)*"?(hosts|children|vars)"?:', text)
     if not (lists_group or file.name == inventory.file.name):
         return False

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Moves a snapshot between the controller and a module, through the task's temporary directory on the host.
+"""Snapshot transfers between the controller and a module, through the task's temporary directory on the host.
 
 The fetch module is not used: with become, it holds the whole file in memory on both the host and the controller.
 """

@@ -99,7 +99,7 @@ class Step:
         raise End({"failed": True, **refusal_result(refusal)})
 
     def verify(self, failure: Failure | None) -> None:
-        """Fails the step if there is a failure."""
+        """Ends the step with the error that a check has returned. Does nothing for None."""
         if failure:
             self.fail(failure)
 
@@ -128,7 +128,7 @@ class Step:
         return any("prepared" in diff for diff in self._collected["diff"])
 
     def extend_plan(self, text: str) -> None:
-        """Appends to the plan that a module has returned as its diff. Does nothing if that plan was empty."""
+        """Appends text to the plan that the task shows as its diff. Does nothing if the task has no such diff."""
         for diff in self._collected["diff"]:
             if "prepared" in diff:
                 diff["prepared"] += text
@@ -139,7 +139,10 @@ class Step:
         return Call(module, {**connection(self.run, self.host), **args})
 
     def call(self, call: Call) -> Result:
-        """Runs a module, in check mode unless it may write, and returns its result. Fails if a required call does."""
+        """Runs a module, and returns its result. The failure of a required call ends the step.
+
+        The module runs in check mode if the step may not write, or the call requests check mode or another host.
+        """
         only_reads = call.check_mode or bool(call.host) or not self.may_write
         return self._collect(self._execute(call, only_reads), call.required)
 
@@ -228,9 +231,10 @@ class Step:
             self.task.no_log, self.task.diff = before
 
     def _arguments(self, call: Call) -> Result:
-        """Returns the call's arguments that are not None, over the play's module_defaults (such as apt's timeouts)."""
+        """Returns the call's arguments that are not None, merged over the play's `module_defaults`."""
         name = _full_name(call.module).replace("ansible.legacy.", "ansible.builtin.")
         arguments: Result = {}
+        # The user may have set a lock timeout for apt, for example.
         for defaults in self.task.module_defaults or ():
             if name in defaults:
                 arguments.update(self._action._templar.template(defaults[name]).items())
@@ -266,7 +270,7 @@ class Step:
         return self.environment(**{LOST_VOTES_VARIABLE: " ".join(member_ids)})
 
     def _collect(self, result: Result, required: bool = True) -> Result:
-        """Moves a result's warnings and diff to the step, and returns the rest. Fails if a required module has."""
+        """Moves a result's warnings and diff to the step, and returns the rest. A `required` failure ends the step."""
         result.pop("invocation", None)
         self._collected["warnings"] += result.pop("warnings", ())
         diff = result.pop("diff", None)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists the directories on the controller that may have a cluster's CAs and backups."""
+"""The search for the directories on the controller that may have a cluster's CAs and backups."""
 
 from __future__ import annotations
 
@@ -59,9 +59,10 @@ def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[
 
     def candidates(kind: str, default: str, read: t.Callable[[Path], Place]) -> Candidates:
         """Returns the existing directories for CAs or for backups, and the path that a new cluster would get."""
-        default = _as_stored(default, inventory.name)
-        own = Path(_as_stored(f"{base / kind / inventory.name}@{_label(inventory, base)}{suffix}", inventory.name))
-        usual = _as_stored(str(base / kind / inventory.name), inventory.name)
+        default = _with_stored_spelling(default, inventory.name)
+        labeled = f"{base / kind / inventory.name}@{_inventory_label(inventory, base)}{suffix}"
+        own = Path(_with_stored_spelling(labeled, inventory.name))
+        usual = _with_stored_spelling(str(base / kind / inventory.name), inventory.name)
         is_moved = base != Path(paths["files"]).resolve()
         # The directory at the target of a link may be another cluster's.
         if rivals or (is_moved and os.path.exists(usual)):
@@ -78,7 +79,7 @@ def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[
     backups = candidates(_BACKUPS, backup_dir, _backup_place)
     has_only_defaults = _has_only(ca, paths["ca"]) and _has_only(backups, backup_dir)
     if inventory.name != options["name"]:
-        # Before 0.5.0, such a run used the default name. Its backups stay together.
+        # Versions before 0.5.0 used the default name for such a cluster. Its backups stay together.
         earlier = _existing_directories(inventory._replace(name=options["name"]), _BACKUPS, [])
         backups["places"] += map(_backup_place, earlier)
     elif has_only_defaults and not is_second_cluster and not depends_on_other_hosts(options):
@@ -114,7 +115,7 @@ def _has_only(candidates: Candidates, path: str) -> bool:
     return {candidates["new"], *(place["path"] for place in candidates["places"])} == {path}
 
 
-def _as_stored(path: str, name: str) -> str:
+def _with_stored_spelling(path: str, name: str) -> str:
     """Returns `path` with the cluster `name` in the Unicode normalization form of an existing directory, if any."""
     parent, _slash, last = path.rpartition("/")
     for spelling in unicode_spellings(name):
@@ -134,7 +135,7 @@ def _real_base(inventory: Inventory, paths: t.Mapping[str, str]) -> Path:
     return Path(paths["files"]).resolve()
 
 
-def _label(inventory: Inventory, base: Path) -> str:
+def _inventory_label(inventory: Inventory, base: Path) -> str:
     """Returns the name that tells this inventory from the others in `base`: that of its file or its directory."""
     directory = inventory.file.parent.resolve()
     if directory == base:

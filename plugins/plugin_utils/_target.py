@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs modules on the task's host, on another host, or on the controller.
+"""The execution of modules on the task's host, on another host, or on the controller.
 
 `delegate_to` cannot do that safely. It evaluates the other host's connection variables with the `inventory_hostname` of
 the task's host, and it applies group and extra variables to the controller.
@@ -44,7 +44,10 @@ class Target(t.NamedTuple):
     variables: Data
 
     def run(self, name: str, args: Data, check_mode: bool, module_only: bool = False) -> Data:
-        """Runs the module or its action plugin, with the keywords of the caller's task."""
+        """Runs a module or its action plugin with the keywords of the caller's task, and returns the result.
+
+        Retries in /dev/shm if the host has no room to unpack the module, and explains a crash of the module.
+        """
         conceal_commands(self.connection)
         result = self._run(name, args, check_mode, module_only, {})
         if _could_not_unpack(result):
@@ -88,8 +91,9 @@ class Target(t.NamedTuple):
             if has_default_value(self.connection, "pipelining", self.variables):
                 self.connection.set_option("pipelining", value=True)
         has_own_action = not module_only and actions.has_plugin(name)
+        action_name = name if has_own_action else "ansible.legacy.normal"
         action = actions.get(
-            name if has_own_action else "ansible.legacy.normal",
+            action_name,
             task=task,
             connection=self.connection,
             play_context=self.play_context,

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Transfers large files without SSH compression where that is faster.
+"""The transfer of large files without SSH compression, where that is faster.
 
 Ansible's default `ssh_args` have `-C`, which limits a transfer to the speed of zlib on one core. A shared connection
 keeps the compression with which it was opened, so such a transfer opens a second one. Ansible's own plugin still moves

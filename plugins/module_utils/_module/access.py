@@ -26,10 +26,11 @@ ACCESS_OPTIONS: dict[str, dict[str, t.Any]] = {
 def plan_data(plan: AccessPlan, before: str, after: str, check_mode: bool) -> Result:
     """Returns the result fields for a planned change to a user or role. `before` and `after` are the diff's sides."""
     steps = [step_data(Step(step.action)) for step in plan.steps]
+    done = [] if check_mode else steps
     return {
         "changed": before != after,
         "plan": steps,
-        "done": [] if check_mode else steps,
+        "done": done,
         "diff": {"before": before, "after": after},
         "warnings": list(plan.warnings),
     }

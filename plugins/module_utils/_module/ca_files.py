@@ -78,7 +78,7 @@ def _apply_changes(module: AnsibleModule, missing_cas: list[str], renames: list[
 
 
 def _path_pairs(paths: dict[str, str]) -> list[tuple[str, str]]:
-    """Returns the (source, target) pairs with `~` and variables expanded, which Ansible omits in a dictionary."""
+    """Returns (source, target) pairs with `~` and variables expanded. Ansible does not expand paths in a dictionary."""
     return [(check_type_path(source), check_type_path(path)) for source, path in paths.items()]
 
 

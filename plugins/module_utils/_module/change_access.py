@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a module needs before it changes a member's files: the run's lease, and the lock of the change."""
+"""The guards for a module that changes a member's files: the playbook run's lease, and a lock on the change."""
 
 from __future__ import annotations
 

@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The checks that member_change makes in the same task as a step. Each takes the options of another module.
+"""The certificate, preflight and TLS handshake checks that the module member_change can run in its own task.
 
-The imports are local, because most steps have no checks.
+Each takes the options of another module. The imports are local, because most tasks request no check.
 """
 
 from __future__ import annotations

@@ -34,7 +34,8 @@ def alarm_data(cluster: Cluster) -> Result:
     alarms = []
     for alarm in alarms_of(cluster):
         member = cluster.member(alarm.member_id)
-        alarms.append({"kind": alarm.kind, "member": member_data(cluster, member) if member else None})
+        member_entry = member_data(cluster, member) if member else None
+        alarms.append({"kind": alarm.kind, "member": member_entry})
     return {
         **cluster_data(cluster),
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],

@@ -40,7 +40,7 @@ ARGUMENTS: dict[str, t.Any] = {
 
 
 class UnusableFiles(Exception):
-    """Files are missing or do not contain certificates. The message includes the next step."""
+    """The error for CA files that are missing, encrypted or invalid. The message includes the next step."""
 
 
 def describe_cas(module: AnsibleModule) -> None:

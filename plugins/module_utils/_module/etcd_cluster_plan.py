@@ -209,6 +209,7 @@ def planner_of(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...]) -> Planne
 
 
 def _overrides_of(params: t.Mapping[str, t.Any], accept: frozenset[str]) -> Overrides:
+    """Returns the user's confirmations for the planner. `accept` has the refusal codes that the user overrides."""
     return Overrides(
         remove_unlisted=params["remove_unlisted"],
         wipe_stale_data=params["wipe_stale_data"],
@@ -278,6 +279,7 @@ def _parse_prior_config(fields: t.Mapping[str, t.Any]) -> PriorConfig:
 
 
 def _parse_hex_id(text: str | None) -> int:
+    """Returns a hexadecimal member or cluster ID as a number, or 0 if there is none."""
     if text:
         return int(text, 16)
     return 0

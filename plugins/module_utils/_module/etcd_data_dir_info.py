@@ -28,7 +28,7 @@ def main() -> None:
 
 
 def describe_data_dir(params: t.Mapping[str, t.Any]) -> Result:
-    """Returns the state of the data directory."""
+    """Returns the IDs, Raft position, members, alarms and damage found in a data directory, as the module's result."""
     directory = read_with_replay(params["data_dir"], params["wal_dir"] or "", params["count_keys"])
     alarms = None
     if directory.alarms is not None:

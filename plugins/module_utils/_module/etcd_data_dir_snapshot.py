@@ -15,7 +15,7 @@ from .results import Result
 
 
 def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Creates the snapshot, or verifies the existing one. Raises Refused, EtcdError."""
+    """Saves a snapshot of `data_dir` at `dest`, or verifies the file that is there. Raises Refused, EtcdError."""
     path = os.path.abspath(params["dest"])
     exists = os.path.lexists(path)
     needs_snapshot = params["force"] or not exists
@@ -27,9 +27,10 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     else:
         snapshot = read_snapshot(path)
         warnings = []
+    before = f"{path}\n" if exists else ""
     return {
         "changed": needs_snapshot,
         "snapshot": snapshot_data(snapshot) if snapshot else None,
-        "diff": {"before": f"{path}\n" if exists else "", "after": f"{path}\n"},
+        "diff": {"before": before, "after": f"{path}\n"},
         "warnings": [*warnings, *record_warnings(snapshot or path)],
     }

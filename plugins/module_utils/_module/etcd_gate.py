@@ -48,4 +48,5 @@ def pass_gate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
             check_mode=check_mode,
         )
     status = outcome.after.status_of(outcome.target.member_id) if outcome.target else None
-    return {**outcome_data(outcome, check_mode), "version": status.version if status else None}
+    version = status.version if status else None
+    return {**outcome_data(outcome, check_mode), "version": version}

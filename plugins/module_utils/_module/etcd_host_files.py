@@ -144,7 +144,7 @@ def diff_of(difference: Difference) -> Result:
     # File contents have their own line endings.
     ending = "" if difference.is_content else "\n"
 
-    def side(text: str | None) -> str:
+    def with_ending(text: str | None) -> str:
         if not text:
             return ""
         return text + ending
@@ -152,6 +152,6 @@ def diff_of(difference: Difference) -> Result:
     return {
         "before_header": difference.path,
         "after_header": difference.path,
-        "before": side(difference.before),
-        "after": side(difference.after),
+        "before": with_ending(difference.before),
+        "after": with_ending(difference.after),
     }

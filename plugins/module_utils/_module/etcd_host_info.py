@@ -277,7 +277,7 @@ def _hardening_data(params: t.Mapping[str, t.Any]) -> Result:
 
 
 def _history_data(params: t.Mapping[str, t.Any]) -> Result:
-    """Returns the host's recorded history, with the revision and the voting state from its data directory."""
+    """Returns the role's record of this host's past runs, with the revision and voters from its data directory."""
     history = read_history(params["history_file"], _unit_file(params), params["data_dir"], params["wal_dir"] or "")
     database = read_database(params["data_dir"])
     lost_in_database = database.lost_votes if database else ()

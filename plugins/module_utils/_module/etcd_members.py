@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gives the inventory plugin etcd_members the same options, cluster query and error messages as the modules."""
+"""The modules' connection options, cluster query and error messages, for the inventory plugin etcd_members."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _WARNING_CODES = (
 
 
 class InventoryError(Exception):
-    """The options are invalid or the cluster cannot be queried. The message is for the user."""
+    """The error for invalid inventory options, or a cluster that cannot be queried. The message is for the user."""
 
 
 def connection_options(options: t.Mapping[str, t.Any]) -> Result:

@@ -70,6 +70,7 @@ class UnloggedModule(EtcdModule):
     """
 
     def log(self, msg: str, log_args: t.Any = None) -> None:  # noqa: ARG002
+        """Logs only that the module was invoked, because Ansible's message contains the options."""
         super().log("Invoked")
 
     def exit_json(self, **result: t.Any) -> t.Any:

@@ -76,6 +76,7 @@ def restart_member(module: AnsibleModule) -> Result:
             return Activation(run, change, timeouts.wait_timeout)
 
         def restart_own_unit(member: Member) -> None:
+            """Activates any staged files, restarts the unit or static pod, and verifies that etcd has started."""
             nonlocal change
             if params["run_id"]:
                 require_lease(module, unit)
@@ -102,7 +103,8 @@ def restart_member(module: AnsibleModule) -> Result:
     status = None
     if member and awaits_return and not check_mode:
         status = outcome.after.status_of(member.member_id)
-    return {**outcome_data(outcome, check_mode), "version": status.version if status else None, "seconds": seconds}
+    version = status.version if status else None
+    return {**outcome_data(outcome, check_mode), "version": version, "seconds": seconds}
 
 
 def _stoppable_goal(params: t.Mapping[str, t.Any], run: Runner) -> Goal:

@@ -41,6 +41,7 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
             download = _download_snapshot(params, path, check_mode)
             snapshot = download.snapshot
         rehearsed = bool(params["rehearse_with"]) and not check_mode
+        # A download includes its rehearsal.
         if rehearsed and snapshot and not download:
             rehearse(snapshot, params["rehearse_with"])
         warnings = record_warnings(snapshot or path)
@@ -49,14 +50,16 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     retention = Retention(params["keep"], params["keep_days"])
     cluster_id, revision = _cluster_id_and_revision(snapshot, download)
     removed, retention_warnings = remove_outdated(path, cluster_id, revision, retention, check_mode)
+    damaged_members = []
     if download:
+        damaged_members = list(download.damaged)
         warnings = [*download.warnings, *warnings]
     paths_before = [path, *removed] if exists else removed
     return {
         "changed": bool(download or removed),
         "snapshot": snapshot_data(snapshot._replace(path=path)) if snapshot else None,
         "rehearsed": rehearsed,
-        "damaged_members": list(download.damaged if download else ()),
+        "damaged_members": damaged_members,
         "removed": removed,
         **_speed_data(download),
         "diff": {"before": _sorted_lines(paths_before), "after": _sorted_lines([path])},
@@ -90,7 +93,7 @@ def _download_snapshot(params: t.Mapping[str, t.Any], path: str, check_mode: boo
 def _cluster_id_and_revision(
     snapshot: Snapshot | None, download: SnapshotResult | None
 ) -> tuple[str | None, int | None]:
-    """Returns the snapshot's cluster ID and revision, or in check mode the cluster's; None if unknown."""
+    """Returns the snapshot's cluster ID and revision, or the cluster's if check mode took none; None if unknown."""
     if snapshot:
         return snapshot.cluster_id, snapshot.revision
     if download:

@@ -37,7 +37,7 @@ _UNVERIFIED_PASSWORD_WARNING = (
 
 
 def restore_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Creates the data directory of one member. Raises Refused, EtcdError."""
+    """Validates the options, and restores one member's data directory from a snapshot. Raises Refused, EtcdError."""
     initial_cluster = {name: peer_urls_of(urls) for name, urls in params["initial_cluster"].items()}
     if params["name"] not in initial_cluster:
         raise Refused(_not_a_member(params["name"], initial_cluster))

@@ -49,13 +49,14 @@ def option_problem(params: t.Mapping[str, t.Any]) -> str:
 def manage_user(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Creates, updates or deletes an etcd user. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
     name = params["name"]
+    roles = None if params["roles"] is None else tuple(params["roles"])
     goal = UserGoal(
         name,
         is_present=params["state"] == "present",
         password=params["user_password"],
         no_password=params["no_password"],
         updates_password=params["update_password"] == "always" and not params["no_password_changes"],
-        roles=None if params["roles"] is None else tuple(params["roles"]),
+        roles=roles,
         append=params["append"],
     )
     with EndpointPool(connection_of(params)) as pool:

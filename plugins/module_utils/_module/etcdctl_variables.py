@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Interprets the ETCDCTL_* variables that do not map directly to an option (etcd etcdctl/ctlv3/command/global.go)."""
+"""The ETCDCTL_* variables that do not map directly to an option (etcd etcdctl/ctlv3/command/global.go)."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parses the options that identify a member. Invalid values are refused before any request is sent."""
+"""Parsers for the options that identify a member. Invalid values are refused before any request is sent."""
 
 from __future__ import annotations
 

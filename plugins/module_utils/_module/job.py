@@ -30,7 +30,7 @@ _SIGNAL_MESSAGES = {
 
 
 class Interrupted(Exception):
-    """A signal has ended the job."""
+    """The exception for a signal that ends a scheduled job: its time limit has passed, or its service is stopped."""
 
 
 class JobError(Exception):

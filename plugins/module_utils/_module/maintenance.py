@@ -68,8 +68,9 @@ def under_lease(params: t.Mapping[str, t.Any], check_mode: bool, plan: Planner) 
 
 def maintenance_data(outcome: Outcome, check_mode: bool) -> Result:
     """Returns the result fields that etcd_alarm and etcd_defrag share."""
+    changes = outcome.plan.steps if check_mode else outcome.done
     return {
-        "changed": bool(outcome.plan.steps if check_mode else outcome.done),
+        "changed": bool(changes),
         **cluster_data(outcome.after),
         "plan": [step_data(step) for step in outcome.plan.steps],
         "done": [step_data(step) for step in outcome.done],

@@ -34,6 +34,7 @@ def _exit_after_removing_leftovers(module: AnsibleModule, data_dir: str, wal_dir
 
 
 def main() -> None:
+    """Deletes defragmentation leftovers, counts keys, digests the data or sets it aside; by default, describes it."""
     module = AnsibleModule(
         argument_spec={
             "data_dir": {"type": "path", "required": True},

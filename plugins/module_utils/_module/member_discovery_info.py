@@ -88,6 +88,7 @@ def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             foreign_timers += unit.timers
 
     def describe_instance(instance: Instance) -> Result:
+        """Returns an instance's result entry, with its binaries and, if it is stopped, the units that can start it."""
         stopped_units = [f"{instance.name}.service"] if instance.unit and not instance.is_running else []
         return {
             **_instance_data(instance, params, run, files),
@@ -127,7 +128,10 @@ def _lease_data(name: str) -> Result:
 
 
 def _with_user_directories(instance: Instance, params: t.Mapping[str, t.Any]) -> Instance:
-    """Returns an instance whose unit is not understood, with the data and WAL directories that the user has named."""
+    """Returns an instance with the options `data_dir` and `wal_dir` as its settings, if it is the unit `service`.
+
+    This lets the user name the directories of a unit whose command is not understood.
+    """
     if not params["data_dir"] or (instance.kind, instance.name) != (SYSTEMD, params["service"]):
         return instance
     settings = {"data-dir": os.path.normpath(params["data_dir"])}

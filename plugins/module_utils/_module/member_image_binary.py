@@ -19,4 +19,5 @@ def provide_binary(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool)
     exists = os.path.exists(dest)
     if not (exists or check_mode):
         copy_binary(run, params["image"], params["data_dir"], dest)
-    return {"changed": not exists, "diff": {"before": f"{dest}\n" if exists else "", "after": f"{dest}\n"}}
+    before = f"{dest}\n" if exists else ""
+    return {"changed": not exists, "diff": {"before": before, "after": f"{dest}\n"}}

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_replay: finds the increments and WALs on a host, searches them, and applies them to a copy of a backup."""
+"""member_replay: finds and searches a host's WALs and archived writes, and applies them to a copy of a backup."""
 
 from __future__ import annotations
 

@@ -150,7 +150,7 @@ def _fence(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
 
 
 def _join(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    """Starts etcd as the member `member_id`. Unless the data is that member's, stops etcd and deletes it first."""
+    """Starts etcd as the member `member_id`. If the data is not that member's, first stops etcd and wipes the data."""
     data = Rejoin(params["data_dir"], params["wal_dir"] or "", params["user"])
     member_id = int(params["member_id"], 16)
     cluster_id = int(params["cluster_id"], 16)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Converts the forms that users type to canonical option values, before Ansible validates them.
+"""The conversion of the forms that users type to canonical option values, before Ansible validates them.
 
 The argument specification drives the conversion. An option's `context` may hold:
 

@@ -75,10 +75,9 @@ class Release:
         if "/" not in source:
             return pinned.lower()
         with _open_source(source) as file:
-            lines = [
-                line.split() for line in file.read(_MAX_CHECKSUM_FILE_BYTES).decode("utf-8-sig", "replace").splitlines()
-            ]
-        for words in lines:
+            text = file.read(_MAX_CHECKSUM_FILE_BYTES).decode("utf-8-sig", "replace")
+        for line in text.splitlines():
+            words = line.split()
             # A line has a digest and a path, which `*` precedes in binary mode.
             if len(words) == 2 and words[1].lstrip("*").rpartition("/")[2] == self._name:
                 return f"{algorithm}:{words[0].lower()}"
@@ -142,8 +141,12 @@ def _read_chunks(source: str) -> t.Iterator[bytes]:
 def _open_source(source: str) -> t.Iterator[t.BinaryIO]:
     """Yields a URL or a local file, opened for reading. Converts errors, also those in the block, to MirrorError."""
     try:
-        with urls.open_url(source, timeout=_STALL_SECONDS) if "://" in source else open(source, "rb") as file:
-            yield file
+        if "://" in source:
+            with urls.open_url(source, timeout=_STALL_SECONDS) as response:
+                yield response
+        else:
+            with open(source, "rb") as file:
+                yield file
     except _READ_ERRORS as error:
         cause = str(getattr(error, "strerror", "") or error)
         raise MirrorError(

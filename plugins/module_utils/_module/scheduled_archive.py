@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The job that saves a member's new writes as an increment, and uploads it.
+"""The job that saves the new writes in a member's WAL to a file, called an increment, and uploads that file.
 
 It uses the settings of the backup job, so the two never have different recipients, commands or credentials.
 """
@@ -168,7 +168,10 @@ class Archive(Job):
         return state
 
     def _switch_to_newest_backup(self, state: State, backup: Settings | None) -> State:
-        """Makes the archive continue from the newest scheduled backup, and returns the resulting state."""
+        """Makes the archive continue from the newest scheduled backup, and returns the resulting state.
+
+        `backup` is the backup job's status. Raises MissingEntries if the destination has changed without a new backup.
+        """
         if not backup or os.path.basename(backup["newest"]["path"]) == backup_file(state.base.name):
             if state.destination != self.destination.digest:
                 # A new destination needs a new backup, because it lacks the earlier files.
@@ -284,7 +287,7 @@ class Archive(Job):
             self.warnings += update_last_run(self.store.directory, {"offsite_error": None})
 
     def _record_progress(self, state: State) -> None:
-        """Adds to the job's result up to what time the writes are saved and uploaded, and whether the run succeeded."""
+        """Adds `saved_until`, `uploaded_until` and `succeeded_at` to the job's result, unless the archive has a gap."""
         if state.cluster_id != self.previous.get("cluster_id") or not self.destination.command:
             self.result.update(cluster_id=state.cluster_id, uploaded_until=None, uploaded_backup=None)
         if self.result.get("gap", self.previous.get("gap")) or state.destination != self.destination.digest:

@@ -37,7 +37,7 @@ _DEFAULTS = {
 
 class Backup(Job):
     def exclusive(self) -> t.ContextManager[None]:
-        # The archive takes backups too.
+        """Returns a lock on the backup directory, where the WAL archive job takes backups too."""
         return lock_directory(self.settings["directory"])
 
     def work(self) -> str:

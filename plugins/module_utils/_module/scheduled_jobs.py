@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The program that the timers run. It imports nothing from Ansible: the lookup `backup_program` packs it."""
+"""The entry point of the jobs that systemd timers run on a host.
+
+The lookup `backup_program` packs it as a standalone program, so it must import nothing from Ansible.
+"""
 
 from __future__ import annotations
 

@@ -43,7 +43,7 @@ class Maintenance(Job):
     def work(self) -> str:
         """Maintains the cluster, or records why the run is skipped. Returns the completed steps for the log."""
         self._done: list[Step] = []
-        # Older settings files lack it.
+        # Older settings files have no data directory.
         self._data_dir = self.settings.get("data_dir")
         self._usage = usage_reader(self._data_dir)
         self._due: set[Step] = set()
@@ -77,10 +77,10 @@ class Maintenance(Job):
         seconds = self.settings["wait_timeout"] + size // SLOWEST_BYTES_PER_SECOND + TURN_SECONDS * len(cluster.members)
         self.limit_time(_BASE_SECONDS + _PERIODS * seconds)
         try:
-            self._done += maintain(
-                pool, self._plan_disarming, seconds, check_mode=False, observer=_observe_with_quotas
-            ).done
-            self._done += maintain(pool, self._plan_defragmentation, seconds, check_mode=False).done
+            disarming = maintain(pool, self._plan_disarming, seconds, check_mode=False, observer=_observe_with_quotas)
+            self._done += disarming.done
+            defragmentation = maintain(pool, self._plan_defragmentation, seconds, check_mode=False)
+            self._done += defragmentation.done
         except ApplyFailed as failure:
             self._done += failure.done
             raise failure.cause from None
