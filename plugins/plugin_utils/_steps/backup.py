@@ -16,7 +16,7 @@ from .change import data_paths
 
 @writes(BACKUP_HOST)
 def take(step: Step) -> Result:
-    """Stores a backup on the controller, or rehearses an existing backup. Warns of v2 keys, which it leaves out."""
+    """Stores a backup on the controller, or test-restores an existing one. Warns of v2 keys, which backups omit."""
     options = step.run.options
     backup = step.run.desired["backup"]
     if not backup["src"]:

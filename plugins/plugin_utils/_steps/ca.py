@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps on the host of the CAs, which the CA keys never leave."""
+"""The steps that create, rotate and sign with the private CAs. The CA keys never leave the host that stores them."""
 
 from __future__ import annotations
 
@@ -112,15 +112,15 @@ def extend(step: Step) -> Result:
     directory = run.options["ca_dir"]
     expired = run.certificate_plan["expired_cas"]
     for name in expired:
+        is_vaulted = run.ca["keys"].get(name) == "vault"
+        key_content = _read_vaulted_key(step, f"{directory}/{name}.key") if is_vaulted else None
         args = {
             "path": f"{directory}/{name}.crt",
             "days": run.options["ca_days"],
             # The clock of the CA host may be behind.
             "expires_within_days": 0.5,
             "passphrase": run.ca_passphrase or None,
-            "key_content": _read_vaulted_key(step, f"{directory}/{name}.key")
-            if run.ca["keys"].get(name) == "vault"
-            else None,
+            "key_content": key_content,
         }
         step.call(Call("etcd_ca_extend", args))
     if "ca" in map(posixpath.basename, expired):
@@ -172,7 +172,7 @@ def read_key(step: Step) -> Result:
 
 @writes(CA_HOST)
 def store(step: Step) -> Result:
-    """Makes the CAs of an adopted cluster the role's private CAs."""
+    """Saves the CA certificates and keys of an adopted cluster in the role's CA directory. Returns the CAs' state."""
     run = step.run
     directory = run.options["ca_dir"]
     keys = {}

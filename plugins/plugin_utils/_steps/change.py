@@ -193,7 +193,10 @@ def verify_tls(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def finish(step: Step, release: bool = True) -> Result:
-    """Commits the change, verifies the result, and releases the lease unless work follows. Returns the history."""
+    """Puts the remaining files in place, and verifies TLS and the members. Returns what the run has changed.
+
+    With `release`, also unlocks the host for other runs, unless authentication, clients or timers are still to do.
+    """
     step.when(step.run.maybe_plan, "the cluster could be planned", keep=step.run.history)
     run = step.run
     _commit(step, *script_files(run))

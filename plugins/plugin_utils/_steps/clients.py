@@ -28,7 +28,7 @@ def authentication_call(step: Step) -> Call:
 def enable_authentication(step: Step) -> Result:
     """Enables authentication or changes the root password, if the inventory sets one.
 
-    This follows the moves, so that no member joins while users and roles are incomplete.
+    This step follows all membership changes, so that no member joins while users and roles are incomplete.
     """
     step.when(ensures_authentication(step.run) and not step.run.check_mode, "etcd_cluster_root_password is set")
     return step.call(authentication_call(step))
@@ -49,7 +49,7 @@ def account_calls(step: Step) -> list[Call]:
 
 @writes(QUERY_HOST)
 def create_accounts(step: Step) -> Result:
-    """Creates or updates an etcd user and role for each client that has prefixes."""
+    """Creates or updates an etcd user and role for each client application that is granted key prefixes."""
     step.when(clients.client_accounts(step.run) and not step.run.check_mode, "a client has prefixes")
     step.calls(*account_calls(step))
     return {}
@@ -114,7 +114,7 @@ def require_updated(step: Step) -> Result:
 
 @reads(CONTROLLER)
 def require_connected(step: Step) -> Result:
-    """Fails unless the clients use their endpoints, and shows any notes about them."""
+    """Fails unless the client applications use their configured etcd endpoints, and shows any notes about them."""
     step.verify(client_checks.inspection_failure(step.run))
     step.require(client_checks.check_clients_keep_endpoint(step.run))
     return step.show(client_checks.client_notes(step.run))
@@ -122,7 +122,10 @@ def require_connected(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def plan(step: Step) -> Result:
-    """Refuses the run before the cluster changes if the clients could not follow the plan."""
+    """Refuses the run before any change if the client applications would lose access to the cluster.
+
+    In the result, `handover` says whether they must first move to endpoints that stay open.
+    """
     run = step.run
     step.verify(client_checks.inspection_failure(run))
     step.require(client_checks.client_preflight(run))

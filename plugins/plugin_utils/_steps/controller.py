@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run needs from the controller before it inspects the hosts."""
+"""The checks of the play and the controller that precede the inspection of the hosts."""
 
 from __future__ import annotations
 

@@ -17,9 +17,10 @@ def _read_member_data(step: Step, host: str, **args: t.Any) -> dict[str, t.Any]:
 
 
 def read_digests(step: Step, hosts: t.Sequence[str], revision: int | None = None) -> dict[str, Copy]:
-    """Returns comparable digests of each host's database. A host on which the module fails has no digests.
+    """Returns digests of each host's keys at `revision`. A host whose database cannot be read has no digests.
 
-    Without `revision`, the origins are read too, and each pair has a digest at the last revision that both have.
+    Without `revision`, any two hosts get a digest at the last revision that both have, and the result also says
+    whether each database was copied from another member.
     """
     databases = [_read_member_data(step, host).get("data", {}) for host in hosts]
     if revision is None:

@@ -45,7 +45,7 @@ def _query_cluster(step: Step, host: str = "") -> Result:
 
 
 def _diagnose(step: Step, observed: Observation) -> Diagnosis:
-    """Returns the diagnosis, after checking each playbook that it recommends with that playbook's planner.
+    """Returns the diagnosis of the cluster, after a dry run of the plan of each playbook that it recommends.
 
     Also compares the members' databases if etcd has reported a difference.
     """
@@ -102,7 +102,7 @@ def status(step: Step) -> Result:
 
 @reads(CONTROLLER)
 def check(step: Step) -> Result:
-    """Reports the cluster's problems and its differences from the inventory. Fails if a finding is a failure."""
+    """Reports the cluster's problems and its differences from the inventory. Fails on any of severity FAILURE."""
     run = step.run
     if clusters_text(run):
         return {**_findings_result(run, identity_findings(run, {})), "failed": True, "msg": clusters_text(run)}

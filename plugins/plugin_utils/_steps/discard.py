@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Applies the rule for discarding data. The steps that plan and those that delete call these functions."""
+"""Decides whether members' data may be deleted or must be kept, and sets the kept data aside."""
 
 from __future__ import annotations
 
@@ -26,9 +26,10 @@ def read_stored_data(step: Step, host: str) -> StoredData:
 
 
 def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: str = "") -> Disposal:
-    """Decides what happens to the data of these hosts, and refuses if that needs consent.
+    """Decides whether these hosts' data is backed up, kept or deleted. Refuses a loss that the user must confirm.
 
-    `responds` says whether the cluster can be queried. `new_cluster_id` is that of the cluster that a restore creates.
+    `responds` says whether the cluster can be queried. `new_cluster_id` identifies the cluster that a restore
+    creates.
     """
     stored_data = {host: read_stored_data(step, host) for host in hosts}
     live = _query_live_cluster(step) if hosts and responds else None

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares the hosts and etcd's users with the inventory, for `check`. What cannot be read is no failure here."""
+"""Compares the hosts and etcd's users with the inventory, for `check`. Reports read errors without failing."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def _comparison(drift: t.Iterable[DifferenceData], **fields: t.Any) -> Result:
 
 @reads(EACH_HOST)
 def compare_host(step: Step) -> Result:
-    """Returns how this host differs from the inventory. If that cannot be told, lists only missing protections."""
+    """Returns how this host differs from the inventory, or failing that, only missing safeguards such as TLS."""
     step.when(check_comparison.has_member(step.run), "this host is reachable and has a member's data")
     run = check_comparison.as_plan(step.run)
     try:
@@ -82,7 +82,8 @@ def _compare_everything(step: Step, run: Run) -> Result:
         drift += differences.login_differences(run, job, base64.b64decode(stored).decode(errors="replace"))
     closed_ports = firewall.ensure_ports(step) if opens_firewall(run) else None
     drift += differences.firewall_differences(closed_ports or ())
-    return _comparison(drift, obstacle=obstacles[0] if obstacles else "")
+    first_obstacle = obstacles[0] if obstacles else ""
+    return _comparison(drift, obstacle=first_obstacle)
 
 
 def _given_ca_bundles(step: Step, run: Run) -> list[str]:

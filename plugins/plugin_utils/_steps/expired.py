@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps with which `adopt` renews the other tool's expired certificates."""
+"""The steps with which `adopt` renews the expired certificates of a cluster that another tool has deployed."""
 
 from __future__ import annotations
 

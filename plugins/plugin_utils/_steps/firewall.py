@@ -13,7 +13,7 @@ from .._step import End, Step
 
 @writes(EACH_HOST)
 def open_ports(step: Step, after_rehearsal: bool = False) -> Result:
-    """Opens the member's ports in the active firewall, if requested. `recover` does so only after its rehearsal."""
+    """Opens the member's ports in the active firewall, if requested. `recover` waits until after its test restore."""
     run = step.run
     ports = run.desired["firewall_ports"]
     step.when(opens_firewall(run), "etcd_cluster_manage_firewall is set, and the playbook deploys")
@@ -29,7 +29,7 @@ def open_ports(step: Step, after_rehearsal: bool = False) -> Result:
 
 
 def ensure_ports(step: Step) -> list[str] | None:
-    """Returns the ports that were closed, or None without a firewall. Opens them if the step may write."""
+    """Opens the member's ports if the step may write. Returns those that were not open, or None without a firewall."""
     has_firewalld = step.query("firewall-cmd", "--state", required=False)["rc"] == 0
     has_ufw = "Status: active" in step.query("ufw", "status", required=False).get("stdout", "")
     if not (has_firewalld or has_ufw):

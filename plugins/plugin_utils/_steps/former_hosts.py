@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Cleans the host of a removed member, and lets one return that still has its old certificates."""
+"""Cleans up the host of a removed member, and lets such a host rejoin although it has outdated certificates."""
 
 from __future__ import annotations
 

@@ -78,7 +78,7 @@ def inspection_call(run: Run) -> Call:
 
 
 def with_own_trust(run: Run, result: Result) -> Result:
-    """Returns a host's inspection. In a run without the CA keys, the host's own CA bundles count as desired."""
+    """Returns a result of etcd_host_info. If the run has no CA keys, the host's CA bundles count as up to date."""
     if not signing.lacks_keys(run):
         return result
     observed = t.cast(Observed, result)
@@ -86,7 +86,7 @@ def with_own_trust(run: Run, result: Result) -> Result:
 
 
 def _run_inspection(step: Step, call: Call) -> Result:
-    """Runs a call of etcd_host_info. A run that holds the lease on the first host first takes it here too."""
+    """Runs a call of etcd_host_info. If the run has locked any host against other runs, locks this host first."""
     if _leases.hosts():
         lease.take(step)
     if step.run.operation.diagnoses:
@@ -141,7 +141,10 @@ def settings_problems(run: Run) -> list[str]:
 
 @reads(EACH_HOST)
 def check(step: Step, is_prepared: bool = False) -> Result:
-    """Identifies the cluster. Then plans the certificates and checks the prerequisites, once the hosts are prepared."""
+    """Verifies the cluster's identity, plans the certificates, and checks this host's prerequisites.
+
+    Unless `is_prepared`, ends early with `preparations` if the hosts first need work, such as opening the firewall.
+    """
     _identify_cluster(step)
     protections.check_timer(step)
     preparations = [] if is_prepared else pending.preparations(step.run)
@@ -168,7 +171,7 @@ def check(step: Step, is_prepared: bool = False) -> Result:
 
 
 def _identify_cluster(step: Step) -> None:
-    """Ends the step unless the hosts' data and CAs belong to the cluster that the run means."""
+    """Ends the step unless the hosts' data and CAs belong to the cluster that the inventory describes."""
     first = step.run.of(first_host(step.run))
     problems = list(host_problems(first))
     if first.desired["manages_tls"]:

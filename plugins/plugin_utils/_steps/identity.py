@@ -49,7 +49,7 @@ def require(step: Step, problems: t.Iterable[identity.Problem]) -> None:
 
 
 def warn_of_concerns(step: Step, result: Result) -> None:
-    """Warns of all that the cluster reports after a change."""
+    """Shows a warning for each problem in `concerns` of a cluster module's result."""
     for concern in result.get("concerns", ()):
         step.warn(concern["message"])
 
@@ -65,9 +65,10 @@ def query(step: Step, call: Call) -> Result:
 
 @reads(QUERY_HOST)
 def verify(step: Step, queries: bool = True) -> Result:
-    """Verifies that the group is the intended cluster, for a run without a plan.
+    """Verifies that the group is the intended cluster, for the playbooks that make no plan.
 
-    Returns the protections that the run removes and, with `queries`, the state of the cluster.
+    With `queries`, returns the cluster's status. For `backup` and `maintain`, the result also lists the safeguards
+    that the run removes.
     """
     run = step.run
     # An operation that is exempt from all guards only reports, and warnings would repeat its report.

@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Collects the increments beside a backup, and brings them to the host that reads them. Writes only temporary files."""
+"""Bundles the increments (files of archived WAL entries) beside a backup, and copies them to the host that reads them.
+
+Writes only temporary files.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +44,7 @@ def collect_bundle(step: Step) -> Bundle | None:
 
 
 def _collection_request(step: Step, snapshot: str) -> Request:
-    """Returns the request for the increments that continue the backup. `snapshot` is the path of its plain file."""
+    """Returns the request for the archived WAL entries after a backup. `snapshot` is the backup's unencrypted file."""
     run = step.run
     return Request(
         snapshot=snapshot,
@@ -54,6 +57,7 @@ def _collection_request(step: Step, snapshot: str) -> Request:
 
 
 def _collect_on_controller(step: Step) -> Bundle:
+    """Verifies the archived WAL entries on the controller, and combines them in a temporary file there."""
     identity = step.identity()
     # Ansible Vault would otherwise decrypt the key for every increment.
     identity = identity._replace(read=functools.lru_cache(maxsize=None)(identity.read))
@@ -66,6 +70,7 @@ def _collect_on_controller(step: Step) -> Bundle:
 
 
 def _collect_on_host(step: Step) -> Bundle:
+    """Verifies the archived WAL entries on the host of the backup, and combines them in a temporary file there."""
     host = step.run.source["host"]
     request = _collection_request(step, snapshot_files.path_on(step.run, host))
     result = _stage_on_host(
@@ -75,9 +80,9 @@ def _collect_on_host(step: Step) -> Bundle:
 
 
 def provide_bundle(step: Step, bundle: Bundle | None, host: str) -> Result | None:
-    """Gives the host a copy of the bundle unless it has one.
+    """Copies the file of archived WAL entries to the host, unless the host already has it.
 
-    Returns the option `archived` of member_replay, which is None without increments.
+    Returns the option `archived` of member_replay, or None if there are no archived entries.
     """
     if not (bundle and bundle["archive"]["count"]):
         return None
@@ -88,7 +93,7 @@ def provide_bundle(step: Step, bundle: Bundle | None, host: str) -> Result | Non
 
 
 def _send_bundle(step: Step, bundle: Bundle, host: str) -> HostFile:
-    """Copies the bundle to a host through the controller. Returns the new copy, and records it in the bundle."""
+    """Copies the file of archived WAL entries to a host through the controller. Records and returns the new copy."""
     if not bundle["file"]:
         bundle["file"] = snapshot_files.fetch_file(step, bundle["copies"][0])
     result = _stage_on_host(step, host, state="received", src=bundle["file"], sha256=bundle["archive"]["sha256"])

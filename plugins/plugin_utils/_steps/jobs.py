@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Installs, tests and removes the timers on the hosts."""
+"""Installs, tests and removes the systemd timers of scheduled jobs, such as backups."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def install(step: Step) -> Result:
 
 
 def verify_login(step: Step) -> None:
-    """Fails if etcd rejects the login that the timers would get. Ignores other errors."""
+    """Fails if etcd rejects the root password that the scheduled jobs would use. Ignores other errors."""
     args = {"name": ROOT, "previous_password": None, "wait_timeout": 0}
     result = step.probe(step.etcd("etcd_user", **args)._replace(required=False))
     if result.get("error", {}).get("code") in PASSWORD_ERRORS:
@@ -93,7 +93,7 @@ def correct(step: Step) -> Result:
 
 
 def correct_installed(step: Step) -> None:
-    """Corrects timers that would start etcd, and the binary that rehearses scheduled backups.
+    """Corrects systemd timers that would start a stopped etcd, and the binary that tests scheduled backups.
 
     The jobs are edited in place, and keep their schedules and options.
     """

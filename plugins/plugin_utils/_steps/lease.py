@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lease, which lets one run at a time change a cluster."""
+"""The run lease: a lock file on each host that lets only one playbook run at a time change a cluster."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def _lease_call(service: str, **args: t.Any) -> Call:
 
 @writes(FIRST_HOST)
 def take(step: Step) -> Result:
-    """Takes the lease on the step's host. A run that only reads takes none, but warns about a run in progress."""
+    """Locks the step's host against other playbook runs. A read-only run only warns if another run is in progress."""
     if not step.may_write:
         return warn(step)
     if _leases.find(step.host):
@@ -52,7 +52,7 @@ def take(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def join(step: Step) -> Result:
-    """Takes the lease on each reachable host, once the run holds it on the first host."""
+    """Locks each reachable host against other playbook runs, once this run has locked the first host."""
     step.when(_leases.hosts(), "this run holds the lease on the first host")
     step.when(step.run.maybe_observed, "the host is reachable")
     return take(step)
@@ -60,13 +60,13 @@ def join(step: Step) -> Result:
 
 @reads(FIRST_HOST)
 def warn(step: Step) -> Result:
-    """Warns if another run holds the lease."""
+    """Warns if another playbook run has locked the host."""
     step.call(_lease_call(step.run.of(step.host).options["service"])._replace(check_mode=True))
     return {}
 
 
 def renew(step: Step, force: bool = False) -> None:
-    """Renews the lease on the step's host unless it is still fresh. Fails if another run has taken it."""
+    """Extends this run's lock on the host if it is due, or with `force`. Fails if another run has taken the lock."""
     held = _leases.find(step.host)
     now = _leases.uptime()
     if not held:
@@ -77,6 +77,7 @@ def renew(step: Step, force: bool = False) -> None:
 
 
 def renew_all(step: Step) -> None:
+    """Extends this run's lock on every host where that is due."""
     for host in _leases.hosts():
         with step.on(host):
             renew(step)
@@ -84,7 +85,10 @@ def renew_all(step: Step) -> None:
 
 @writes(MOVE_QUERY_HOST)
 def keep(_step: Step) -> Result:
-    """Renews the leases outside --limit, where no task runs. Every step with this scope does that first."""
+    """Extends the run's locks on the hosts outside --limit, where no task runs.
+
+    The body is empty because every step with the scope MOVE_QUERY_HOST renews those locks before it begins.
+    """
     return {}
 
 
@@ -96,7 +100,7 @@ def run_id(step: Step) -> str | None:
 
 
 def finish(step: Step) -> None:
-    """Releases the lease of a run that has nothing to undo, and starts the units that have stopped with etcd."""
+    """Unlocks the host after a run that has nothing to undo, and starts the units that have stopped with etcd."""
     held = _leases.find(step.host)
     if not held:
         return

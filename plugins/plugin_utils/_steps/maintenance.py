@@ -70,7 +70,7 @@ def _run_maintenance(step: Step, module: str, **args: object) -> Result:
 
 @writes(QUERY_HOST)
 def disarm_alarms(step: Step) -> Result:
-    """Frees database space and disarms the cluster's alarms, if it has any."""
+    """Disarms the cluster's alarms once their causes are resolved. For NOSPACE, first frees database space."""
     data_dir = change.data_paths(step.run.of(step.host))["data_dir"]
     return _run_maintenance(step, "etcd_alarm", state="absent", compact=step.run.options["compact"], data_dir=data_dir)
 

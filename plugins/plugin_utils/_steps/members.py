@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The moves that start, stop, add and remove members."""
+"""The steps that start, stop, add and remove members."""
 
 from __future__ import annotations
 
@@ -257,7 +257,7 @@ def add(step: Step) -> Result:
 
 @writes(MOVE_HOST)
 def join(step: Step) -> Result:
-    """Starts the member that was just added. The next move waits until it has caught up."""
+    """Starts the member that was just added. A later step waits until it has caught up."""
     run = step.run
     added = run.joining
     if run.desired["is_foreign"]:
@@ -317,7 +317,7 @@ def learner_progress(position: Result) -> str:
 
 @writes(MOVE_HOST)
 def stop(step: Step) -> Result:
-    """Stops a member once the cluster can spare it. Precedes a removal if that costs no more fault tolerance."""
+    """Stops a member before its removal, as soon as the cluster can spare it."""
     step.calls(gate_call(step, "stoppable", step.run.member_name), *stop_calls(step.run))
     return {}
 

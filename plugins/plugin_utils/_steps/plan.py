@@ -61,7 +61,10 @@ def initial_raft_index(run: Run, planned: Disposal) -> int:
 
 
 def _plan_data_losses(step: Step, run: Run) -> Result:
-    """Adds the data that the moves discard to the plan. Only the hosts that lose data are read."""
+    """Describes in the plan which data it discards. Returns the fate of that data and the extended text.
+
+    Only the hosts that lose data are read.
+    """
     hosts = disposal.affected_hosts(run)
     restores = run.plan["restore"]
     responds = bool(run.plan["cluster_id"])
@@ -141,7 +144,7 @@ def cluster(step: Step, may_defer_checks: bool = True, may_reset: bool = False) 
 
 @reads(QUERY_HOST)
 def first(step: Step) -> Result:
-    """Plans a deployment before it takes the lease, if possible, because most deployments have nothing to do."""
+    """Plans a deployment before locking the hosts, if possible, because most deployments have nothing to do."""
     step.when(
         conditions.can_plan_first(step.run),
         "the hosts need no preparation, and there is no limit",
@@ -152,7 +155,7 @@ def first(step: Step) -> Result:
 
 @reads(CONTROLLER)
 def update_conditions(step: Step) -> Result:
-    """Returns the plan with updated conditions for the later tasks, after a change that does not affect its moves."""
+    """Returns the plan with the same actions, and with recomputed flags for which of the later tasks must run."""
     return {**step.run.plan, **conditions.conditions(step.run)}
 
 
@@ -179,7 +182,7 @@ def _check_plan(step: Step, run: Run) -> None:
 
 @reads(EACH_HOST)
 def check_host_certificates(step: Step) -> Result:
-    """Verifies, before any move, the certificates that something other than the role maintains on this host."""
+    """Verifies the certificates that another tool maintains on this host, before any member is changed."""
     run = step.run
     is_due = run.desired["host_certificates"] and run.plan["plan"]
     step.when(is_due, "the plan has moves, and something else maintains this host's certificates")
@@ -193,7 +196,7 @@ def check_host_certificates(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def show_other_changes(step: Step) -> Result:
-    """Shows all that a deployment would change apart from its moves, at the end of the playbook `plan`."""
+    """Shows what a deployment would change besides the members, such as files, timers, users and clients."""
     run = step.run
     plan = run.maybe_plan
     access = _access_changes(step)
@@ -219,7 +222,8 @@ def _access_changes(step: Step) -> Result:
         return {"differences": differences.initial_access(run), "unknown": ""}
     if not (plan and plan["has_quorum"]):
         is_wanted = run.root_password or client_accounts(run)
-        return {"differences": [], "unknown": "the cluster has no quorum" if is_wanted else ""}
+        reason = "the cluster has no quorum" if is_wanted else ""
+        return {"differences": [], "unknown": reason}
     # The checks of the plan have run the same modules.
     may_differ = plan["changed"] or (run.client_plan and run.client_plan["changed"])
     if may_differ:

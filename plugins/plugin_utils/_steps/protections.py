@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps a run from ending encryption by accident, and shows the protections that it removes."""
+"""Keeps a run from turning off backup encryption by accident, and shows the safeguards that the run removes."""
 
 from __future__ import annotations
 
@@ -19,23 +19,24 @@ from .._step import Call, Step
 
 
 def require_recipients(step: Step, run: Run) -> None:
-    """Ends the run if the variables of `run` have lost the recipients of an encrypting cluster."""
+    """Ends the run if the cluster encrypts its backups, but the variables of `run` have no public keys for that."""
     for refusal in encryption.check_recipients_kept(run, catalog.build_listing):
         step.discard_changes()
         step.refuse(refusal)
 
 
 def check_timer(step: Step) -> None:
-    """Ends the run if it would write this host's backup timer without the recipients of an encrypting cluster."""
+    """Ends the run if it would schedule unencrypted backups by accident, in a cluster that encrypts them."""
     run = step.run
     if encryption.schedules_backups(run) and run.desired["jobs"][BACKUP] in jobs.to_install(run):
         require_recipients(step, run)
 
 
 def review(step: Step, stores_backup: bool = False, leaving: t.Container[str] = ()) -> Result:
-    """Checks a planned backup, and shows the protections that the run removes. Returns fields for the step's result.
+    """Shows the safeguards that the run removes, such as backup timers, and returns them for the step's result.
 
-    Every playbook calls this before its change. `leaving` has the hosts that lose all their timers.
+    Every playbook calls this before its change. With `stores_backup`, first refuses a backup that would be
+    unencrypted by accident. `leaving` has the hosts that lose all their timers.
     """
     if stores_backup:
         require_recipients(step, step.run)
@@ -59,12 +60,12 @@ def review_without_plan(step: Step) -> Result:
 
 
 def due_marker_state(run: Run) -> str:
-    """Returns the state to write to this host's encryption marker, or ABSENT if there is nothing to write."""
+    """Returns ON or OFF if this host's record of backup encryption must change to that state, or else ABSENT."""
     return encryption.due_state(run, catalog.build_listing)
 
 
 def marker_calls(run: Run, state: str) -> list[Call]:
-    """Returns the call that writes `state` to the host's encryption marker, or no call for ABSENT."""
+    """Returns the call that records on the host that backup encryption is ON or OFF, or no call for ABSENT."""
     if state == ABSENT:
         return []
     return [Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [marker_file(run, state)]})]

@@ -80,7 +80,10 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
 
 @reads(QUERY_HOST)
 def resume_recovery(step: Step) -> Result:
-    """Returns a plan without moves, with which the run sets up the files, the history, the clients and the timers."""
+    """Returns a plan that changes no member, if an earlier run has already recovered the data.
+
+    With that plan, the run still sets up the files, the history, the clients and the timers.
+    """
     run = step.run
     no_work = {"needs_staging": False, "needs_completion": False}
     step.when(restoration.is_resumed(run), "the data is already recovered", keep=no_work)

@@ -52,7 +52,7 @@ def plan_wipe(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def stop_first(step: Step) -> Result:
-    """Stops the member before its removal, if that costs no more fault tolerance than the removal."""
+    """Stops the member before its removal, unless that would lower the fault tolerance more than the removal does."""
     run = step.run
     step.when(is_leaving(run) and not run.check_mode, "this host's member is being removed")
     step.when(leaving_member(run)["stops_first"], "the stop costs no more fault tolerance than the removal")

@@ -57,7 +57,7 @@ def apply(step: Step) -> Result:
         if bundle and not earlier_bundle and not replay.has_binary(run, choice):
             # The tasks install etcd, and run this step again.
             return {**backup, "bundle": bundle}
-        return _replay_wal(step, choice, "")
+        return _replay_wal(step, choice, listing="")
     searched = wal.search(step, choice)
     if isinstance(searched, wal.Unusable):
         if run.options["restore_until"]:
@@ -95,7 +95,7 @@ def _find_replayed_snapshot(step: Step, sha256: str, cluster_id: str) -> Result:
         file: HostFile = {"host": host, "path": path, "is_temporary": False}
         description = restore_source.describe_on_host(step, file, step.run.snapshot["snapshot"]["path"], required=False)
         if description and description["snapshot"]["sha256"] == sha256:
-            return _replay_result(step.run, description, "")
+            return _replay_result(step.run, description, notes="")
     return step.refuse(earlier_restores.lost_result_refusal(cluster_id))
 
 

@@ -129,6 +129,7 @@ def _query_with_hashes_if_safe(step: Step) -> Result:
 
 
 def _query_members(step: Step, with_hashes: bool) -> Result:
+    """Returns the result of etcd_cluster_info for the inventory's members. An error does not fail the task."""
     desired = desired_members(step.run)
     args = {**query_options(step.run, step.host), "desired_members": desired, "hash": with_hashes}
     return without_failure(step.call(Call("etcd_cluster_info", args, required=False)))

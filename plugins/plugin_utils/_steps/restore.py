@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps that replace the data of all members with a snapshot. `recover` runs them with that of its survivor.
+"""The steps that replace the data of all members with a snapshot. `recover` uses a surviving member's snapshot.
 
 They stop no member until all hosts have the new data beside the old.
 """
@@ -31,7 +31,7 @@ from .snapshot_files import copy_call, snapshot_limits
 
 @writes(EACH_HOST)
 def copy_binary(step: Step) -> Result:
-    """Copies the etcd binary out of a static pod's image, if a rehearsal will need it."""
+    """Copies the etcd binary out of a static pod's image, if a test restore will need it."""
     run = step.run
     desired = run.desired
     if run.operation.restores:

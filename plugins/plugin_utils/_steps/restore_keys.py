@@ -106,9 +106,10 @@ def _check_garbage_collector(
 
 
 def _plan_writes(step: Step, source: HostFile | None, has_other_history: bool) -> tuple[Result, list[OwnedData]]:
-    """Selects the keys where the source is, and plans the writes on a host that can connect to the cluster.
+    """Extracts the selected keys from the snapshot, and plans their writes on a host that can reach the cluster.
 
-    Returns the plan, and the selected Kubernetes objects that have owners. `source` is None on the controller.
+    Returns the plan, and the selected Kubernetes objects that may have owners. `source` is the snapshot's file on a
+    host, or None if the controller has it.
     """
     run = step.run
     host = key_restore.writing_host(run, source)
@@ -150,7 +151,7 @@ def _select_on_controller(step: Step, source: HostFile | None) -> Result:
 
 @writes(KEYS_HOST)
 def write(step: Step) -> Result:
-    """Writes the planned keys to the cluster. Fails if a key is too large, or does not stay."""
+    """Writes the restored keys to the cluster. Fails if one is too large, or Kubernetes deletes or replaces it."""
     run = step.run
     planned = run.key_plan
     step.when(step.may_write and has_writes(planned["outcomes"]), "keys are to be written", keep={"outcomes": {}})

@@ -117,7 +117,10 @@ def _describe_on_controller(step: Step, file: str, path: str) -> Result:
 
 
 def describe_on_host(step: Step, file: HostFile, path: str, required: bool = True) -> Result:
-    """Verifies a file on its host. The result calls it `path`, and is empty unless the file is a plain snapshot."""
+    """Verifies a snapshot on its host, and returns its description under the name `path`.
+
+    Returns {} unless the file is a plain snapshot: a database with its checksum, not encrypted or compressed.
+    """
     args = {"state": "described", "path": file["path"]}
     with step.secret():
         result = step.call(Call("member_backups", args, required=required, host=file["host"]))

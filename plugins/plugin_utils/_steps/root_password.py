@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Resets a lost root password, and gives a new one to the timers."""
+"""Resets a lost root password, and stores a new password for the scheduled jobs."""
 
 from __future__ import annotations
 

@@ -76,7 +76,10 @@ def plan_rotation(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def confirm_stage(step: Step, guards_clients: bool = True) -> Result:
-    """Renews the lease before each change of the CA directory, and refuses if a client would be locked out."""
+    """Refuses the next stage of a CA rotation if it would lock out a client.
+
+    Precedes each change of the CA directory. As a writing step, it also renews the run's lock on each host.
+    """
     # The first host checks for all.
     if guards_clients and step.host == next(iter(step.run.reachable)):
         step.require(check_clients_ready_for_rotation(step.run))

@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Searches or replays the increments and the first WAL that continue a backup. Only temporary files are written."""
+"""Searches or replays the writes after a backup, from archived WAL entries and the first usable WAL of a member.
+
+Only temporary files are written.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,7 @@ from .change import data_paths
 
 
 class Unusable(t.NamedTuple):
-    """Why no WAL was used. `result` is that of a failed task."""
+    """The reason why no WAL could be searched or replayed. `result` is the failed task result to report."""
 
     result: Result
     cause: str
@@ -35,6 +38,7 @@ class Unusable(t.NamedTuple):
 
 
 def unusable(refusal: Refusal, has_other_history: bool = False) -> Unusable:
+    """Returns a refusal as the reason why no WAL can be used."""
     return Unusable(_failed_result(refusal), refusal.message, has_other_history)
 
 
@@ -48,7 +52,7 @@ def search(step: Step, choice: Choice) -> tuple[Candidate, SearchData] | Unusabl
 
 
 def has_other_history(step: Step) -> bool:
-    """Returns whether the members' data has diverged from the backup. A replay of only increments cannot tell."""
+    """Returns whether the members' data has diverged from the backup, which archived WAL entries cannot show."""
     choice = choose_logs(step.run, END)
     if isinstance(choice, Refusal):
         return False

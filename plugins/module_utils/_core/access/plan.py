@@ -28,6 +28,8 @@ class AccessStep(t.NamedTuple):
 
 
 class AccessPlan(t.NamedTuple):
+    """The etcd requests that change a user or a role, in order, and the warnings to show."""
+
     steps: tuple[AccessStep, ...] = ()
     warnings: tuple[str, ...] = ()
 

@@ -106,7 +106,8 @@ def _user_steps(state: User, goal: UserGoal) -> tuple[AccessStep, ...]:
     steps += [AccessStep(REVOKE_ROLE, role) for role in state.roles if role not in wanted_roles]
     # The password comes last, because changing that of the account in use ends its login.
     if goal.manages_password and not goal.no_password and state.password != MATCHES:
-        steps.append(AccessStep(SET_PASSWORD if state.password == DIFFERS else REFRESH_PASSWORD))
+        action = SET_PASSWORD if state.password == DIFFERS else REFRESH_PASSWORD
+        steps.append(AccessStep(action))
     return tuple(steps)
 
 

@@ -32,6 +32,8 @@ class Ca(t.TypedDict):
 
 
 class HostCertificatesData(t.TypedDict):
+    """Whether one member gets new CA bundles or new certificates."""
+
     name: str
     installs_ca: bool
     renews: bool
@@ -39,15 +41,20 @@ class HostCertificatesData(t.TypedDict):
 
 
 class CertificatePlanData(t.TypedDict):
+    """The certificates and CA bundles to replace on all members, as etcd_certificate_plan returns them."""
+
     hosts: list[HostCertificatesData]
     renews: list[str]
+    # The members that serve TLS, and so get their new certificates one at a time.
     rolling: list[str]
     unusable: list[str]
     expired_cas: list[str]
     restart_together: list[str]
     ca_causes: list[str]
+    # A description of the files to replace before the cluster can be queried. Empty if a quorum is reachable.
     cut_off: str
     due: list[Data]
+    # Whether every host has completed the current stage of a CA rotation.
     has_arrived: bool
     switches_ca: bool
     text: str

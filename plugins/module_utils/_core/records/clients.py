@@ -40,6 +40,8 @@ class Update(TargetData):
 
 
 class ProcessData(t.TypedDict):
+    """A running process of a client application, with the etcd endpoints that it uses."""
+
     pid: int
     program: str
     unit: str
@@ -53,7 +55,8 @@ class ProcessData(t.TypedDict):
 class ClientState(t.TypedDict, total=False):
     """The state of a client application's files and processes on one host, as client_files returns it.
 
-    After a failure, it has only `msg` and perhaps `unreachable`. The updates that follow have only `skipped`.
+    A failed result has only `msg` and perhaps `unreachable`. The results for later clients then have only
+    `skipped`.
     """
 
     skipped: bool

@@ -29,6 +29,8 @@ class MoveData(t.TypedDict):
 
 
 class QuorumData(t.TypedDict):
+    """The counts of voting members: all, those that a quorum needs (`size`), the healthy, and those that may fail."""
+
     voters: int
     size: int
     healthy: int
@@ -36,11 +38,15 @@ class QuorumData(t.TypedDict):
 
 
 class Concern(t.TypedDict):
+    """A problem that the cluster reports, with a code that identifies its kind."""
+
     code: str
     message: str
 
 
 class FindingData(Concern):
+    """A diagnosed problem, with its evidence and the recommended next step."""
+
     severity: str
     member: str | None
     evidence: list[str]
@@ -48,6 +54,8 @@ class FindingData(Concern):
 
 
 class RaftSnapshot(t.TypedDict):
+    """A Raft snapshot that a member must take before an upgrade, so that it need not replay the WAL up to `entry`."""
+
     name: str
     entry: int
     snapshot_count: int

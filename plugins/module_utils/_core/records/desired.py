@@ -44,6 +44,8 @@ class Mode(t.TypedDict):
 
 
 class Paths(t.TypedDict):
+    """The paths of the files and directories that the role uses on a host."""
+
     binary: str
     pki: str
     unit_file: str
@@ -63,6 +65,8 @@ class Paths(t.TypedDict):
 
 
 class Storage(t.TypedDict):
+    """A member's directories with their owners and modes, and the paths that hold its data and keys."""
+
     disks: list[str]
     custom_wal_dir: str
     directories: list[FileData]
@@ -72,6 +76,8 @@ class Storage(t.TypedDict):
 
 
 class Tls(t.TypedDict):
+    """The source of a member's certificates, their paths, and etcd's settings for them."""
+
     manages_tls: bool
     host_certificates: bool
     private_ca: bool
@@ -89,11 +95,15 @@ class Tls(t.TypedDict):
 
 
 class Network(t.TypedDict):
+    """The ports to open in a host's firewall, and the member's target for Prometheus."""
+
     firewall_ports: list[str]
     scrape_target: Data
 
 
 class InstallationData(t.TypedDict):
+    """The packages or the release archive from which a host gets etcd."""
+
     packages: list[str]
     hold_command: list[str]
     release_command: list[str]
@@ -103,6 +113,8 @@ class InstallationData(t.TypedDict):
 
 
 class BackupOptions(t.TypedDict):
+    """The options of etcd_backup for a backup to the controller."""
+
     keep: int
     keep_days: int
     src: str
@@ -117,7 +129,7 @@ class JobData(t.TypedDict):
     unit: str
     # Empty if the inventory does not enable the job.
     calendar: str
-    # The seconds between two runs. Unless it is 0, `calendar` only describes that.
+    # The seconds between two runs. Unless 0, they set the schedule, and `calendar` is only a description.
     interval: int
     # Whether the job runs only while the member's unit does, and at a different time on each host.
     works_on_member: bool

@@ -15,6 +15,8 @@ Data = t.Dict[str, t.Any]
 
 
 class SupervisorData(t.TypedDict):
+    """The systemd unit or other supervisor that starts an etcd process."""
+
     kind: str
     name: str
 
@@ -30,8 +32,10 @@ class FoundCa(Bundle):
     """A CA bundle that a discovered member trusts, with facts about the member's own certificate."""
 
     key: str
+    # The lifetimes of the CA and of the member's certificate.
     days: int
     certificate_days: int
+    # Whether the first CA of the bundle has signed the member's certificate.
     signs: bool
     names: list[str]
 
@@ -62,7 +66,8 @@ class InstanceData(t.TypedDict, total=False):
     unit_binary: str
     binary_paths: list[str]
     started_by: list[str]
-    # The overridden variables. Each entry has a file, a variable, and its value or None if the file unsets it.
+    # The variables in files that the role does not control, as (file, variable, value). The value is None for a
+    # variable in a systemd drop-in, which applies only if the role's own files do not set it.
     overrides: list[tuple[str, str, str | None]]
     trusted: dict[str, Bundle]
     # Whether the role started the process, even if another tool has overwritten the unit since.
@@ -111,7 +116,7 @@ class System(t.TypedDict, total=False):
 
 
 class LastRun(t.TypedDict):
-    """The playbook run that last took the lease that keeps other runs off a host, and whether it still holds it."""
+    """The playbook run that last locked a host against other runs, and whether it still holds that lock."""
 
     run_id: str
     held: bool

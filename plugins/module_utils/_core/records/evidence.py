@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The return value `evidence` of etcd_host_info. Times in text form are in UTC, and sort by date."""
+"""The return value `evidence` of etcd_host_info, from which failures are diagnosed.
+
+Times in text form are in UTC, and sort by date.
+"""
 
 from __future__ import annotations
 

@@ -52,6 +52,8 @@ class HostData(t.TypedDict):
 
 
 class ServiceData(t.TypedDict):
+    """The state of a member's service, and the units that depend on it."""
+
     known: bool
     state: str
     masked: bool
@@ -66,6 +68,8 @@ class ServiceData(t.TypedDict):
 
 
 class Disk(t.TypedDict):
+    """The space on a file system that holds a member's database or WAL."""
+
     path: str
     size: int | None
     free: int | None
@@ -74,7 +78,7 @@ class Disk(t.TypedDict):
     # None if the database is on another file system.
     database_size: int | None
     leftovers: dict[str, int]
-    # None if the WAL is on another file system.
+    # The bytes that etcd has preallocated for its next WAL file. None if the WAL is on another file system.
     wal_spare: int | None
 
 
@@ -104,6 +108,8 @@ class ExpiringData(t.TypedDict):
 
 
 class BackupSettings(t.TypedDict):
+    """The settings with which a host's scheduled backup is installed."""
+
     recipients: list[str]
     copies_offsite: bool
     rehearses: bool
@@ -112,6 +118,8 @@ class BackupSettings(t.TypedDict):
 
 
 class Timer(t.TypedDict):
+    """The state of the systemd timer of a scheduled job."""
+
     # Only the backup timer has settings, and only if they can be read.
     settings: BackupSettings
     active: bool
@@ -121,7 +129,7 @@ class Timer(t.TypedDict):
 
 
 class Invocation(t.TypedDict):
-    """The files from which a run loads variables, without their directories."""
+    """The names of the files from which a playbook run loads variables, without their directories."""
 
     playbooks: list[str]
     # A directory ends with a slash.
@@ -140,6 +148,8 @@ class Inputs(t.TypedDict):
 
 
 class _LaterFields(t.TypedDict, total=False):
+    """The fields that a host's history file may lack."""
+
     inputs: Inputs
 
 
@@ -155,6 +165,8 @@ class HistoryRecord(_LaterFields):
 
 
 class HostHistory(t.TypedDict):
+    """The evidence on a host of which clusters it belongs or has belonged to."""
+
     record: HistoryRecord | None
     # The refusal, if the record cannot be read.
     error: Data | None

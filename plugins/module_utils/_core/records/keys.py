@@ -47,6 +47,8 @@ class HiddenData(t.TypedDict):
 
 
 class WriteData(t.TypedDict):
+    """A write to a key, as the WAL entry at `index` records it."""
+
     index: int
     action: str
     user: str

@@ -122,7 +122,7 @@ class Variables(t.TypedDict):
 
 
 class HostFacts(t.TypedDict):
-    """What discovery has found about the host and the role's own member."""
+    """The discovered facts about a host, its etcd member and any other etcd instances on it."""
 
     is_deployed: bool
     unit_binary: str
@@ -152,10 +152,13 @@ class Addressing(t.TypedDict):
     """The facts from which the role chooses a member's address if the inventory does not set one."""
 
     host: Interfaces
+    # The address of the host's existing member, and the address chosen for a new member. Either may be empty.
     kept: str
     selected: str
     is_unset: bool
+    # The first URL variable that is derived from an address that must be on the members' network, or empty.
     follows: str
+    # Whether etcd listens on the address.
     must_be_local: bool
 
 

@@ -82,6 +82,8 @@ class ListedBackup(t.TypedDict):
 
 
 class FoundFile(t.TypedDict):
+    """A requested backup file that exists on a host."""
+
     size: int
     modified: float
     # The content of the file's record, or empty.
@@ -183,6 +185,8 @@ class EarlierRestores(t.TypedDict):
 
 
 class Logs(t.TypedDict):
+    """The WALs on a host, and the traces of earlier restores."""
+
     logs: list[LogData]
     earlier: EarlierRestores
 
@@ -231,6 +235,8 @@ class LoggedMember(t.TypedDict):
 
 
 class DirectoryData(t.TypedDict):
+    """The cluster ID, revision and members in a data directory, as etcd_data_dir_info returns them."""
+
     cluster_id: str
     revision: int
     last_index: int | None

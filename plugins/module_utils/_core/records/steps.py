@@ -24,6 +24,8 @@ class Scheduled(OutcomeData):
 
 
 class GroupCertificates(CertificatePlanData, total=False):
+    """The plan for the certificates of all hosts, with details on returning hosts and missing CA keys."""
+
     # The hosts that are planned as if they had no certificates, by member name. Each has the code, message and next
     # step of the refusal that applies if it is still a member.
     former: dict[str, list[str]]
@@ -32,6 +34,8 @@ class GroupCertificates(CertificatePlanData, total=False):
 
 
 class DifferenceData(t.TypedDict):
+    """One difference between the inventory and the actual state."""
+
     kind: str
     # The job, client or flag that it concerns, if any.
     subject: str
@@ -51,7 +55,7 @@ class Comparison(t.TypedDict):
 
 
 class Firewall(t.TypedDict):
-    # The ports that were closed.
+    # The ports that were not yet open.
     ports: list[str]
 
 
@@ -63,6 +67,8 @@ class _Protections(t.TypedDict, total=False):
 
 
 class Checked(_Protections):
+    """The result of a host's preflight check: pending preparations, due certificates and other differences."""
+
     preparations: list[str]
     certificates: GroupCertificates
     differences: list[DifferenceData]
@@ -84,6 +90,8 @@ class Conditions(t.TypedDict):
 
 
 class Planned(PlanData, Conditions):
+    """The plan for the cluster, with the flags for later tasks and the fate of any data that it discards."""
+
     is_checked: bool
     disposal: Disposal
 
@@ -103,6 +111,8 @@ class HistoryData(_Verified):
 
 
 class _Details(t.TypedDict, total=False):
+    """The fields that only some kinds of planned actions have."""
+
     # Only `update_clients` has this.
     endpoints: list[str]
     # Only the moves of the plan's sequence have the rest.
@@ -114,7 +124,11 @@ class _Details(t.TypedDict, total=False):
 
 
 class Turn(_Details):
-    """One planned action, as an item of the role's task loop. `name` and `host` are empty unless it has one member."""
+    """One planned action, as an item of the role's task loop.
+
+    `name` and `host` are the member and its inventory host. Both are empty unless the action concerns a single
+    member.
+    """
 
     action: str
     file: str
@@ -153,6 +167,8 @@ class Uninstalled(OutcomeData):
 
 
 class Saved(t.TypedDict):
+    """The inventory files to which `adopt` has saved the cluster's variables."""
+
     files: list[str]
 
 

@@ -96,6 +96,7 @@ def check_storage_downgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
 
 
 def cancelled_by_another(cluster: Cluster, minor: Minor) -> Refusal:
+    """Returns the refusal for a downgrade that another client has canceled since this run enabled it."""
     return Refusal(
         codes.CLUSTER_UNSETTLED,
         f"this run enabled the downgrade to {format_minor(minor)}, but another client has cancelled it",
@@ -123,6 +124,7 @@ def check_complete(cluster: Cluster, minor: Minor) -> Refusal | None:
 
 
 def _check_all_downgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
+    """Returns a refusal until every member is known to run `minor`."""
     not_downgraded = [member for member in cluster.members if minor_of_member(cluster, member) != minor]
     if not not_downgraded:
         return None

@@ -199,6 +199,7 @@ def runs_version(cluster: Cluster, member: Member, release: str) -> bool:
 
 
 def minor_of_member(cluster: Cluster, member: Member, unknown: Minor = (0, 0)) -> Minor:
+    """Returns the major and minor version that a member runs, or `unknown` if it reports no valid version."""
     version = version_of(cluster, member)
     return version[:2] if version else unknown
 

@@ -88,7 +88,7 @@ class _Downgrade:
         return rolling.leader_last(self.cluster, pending)
 
     def _enable_moves(self) -> tuple[Move, ...]:
-        """Returns the action that enables the downgrade; none within a minor version, or if the storage is lowered."""
+        """Returns the action that enables the downgrade, or () if the storage version already fits the target."""
         if is_storage_downgraded(self.cluster, self.minor):
             return ()
         return (Move(ENABLE_DOWNGRADE),)

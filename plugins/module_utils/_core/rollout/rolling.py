@@ -20,11 +20,12 @@ from ..state.steps import ADD_LEARNER, UPDATE_PEER_URLS
 
 
 def leader_last(cluster: Cluster, members: t.Iterable[Member]) -> tuple[Member, ...]:
+    """Returns the members sorted by name, with the leader last."""
     return tuple(sorted(members, key=lambda member: (member.member_id == cluster.leader_id, member.name)))
 
 
 def check_each_may_stop(cluster: Cluster, members: t.Iterable[Member]) -> Refusal | None:
-    """Refuses if the cluster would lose quorum while any single one of these members is stopped."""
+    """Refuses if stopping any single one of these members would lose quorum. A sole voter may always stop."""
     for member in members:
         refusal = gate.may_stop(cluster, member)
         if refusal:

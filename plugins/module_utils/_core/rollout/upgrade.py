@@ -209,9 +209,8 @@ class _Upgrade:
         ]
         if not too_old:
             return ()
-        return (
-            f"etcd advises upgrading to {request.requirements.first} before {request.release}: {request.describe_members(too_old)}.",
-        )
+        members = request.describe_members(too_old)
+        return (f"etcd advises upgrading to {request.requirements.first} before {request.release}: {members}.",)
 
     def _target_version_advice(self) -> tuple[str, ...]:
         """Returns warnings if the target is older than the recommended patch release, or is untested."""

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps a misspelled variable from widening a run that discards data."""
+"""Refuses a run that would discard more data than intended because a variable's name is misspelled."""
 
 from __future__ import annotations
 
@@ -58,6 +58,7 @@ def check_spelling(options: Options, misspelled: t.Mapping[str, str]) -> t.Itera
 
 
 def _discards_member_data(options: Options) -> bool:
+    """Returns whether the run may remove a member, or delete or replace a member's data."""
     operation = operation_of(options)
     if operation.reconciles:
         return bool(options.get("wipe_stale_data") or options.get("remove_unlisted") or options.get("forget"))

@@ -30,7 +30,7 @@ class Inputs(t.NamedTuple):
 
 
 class Verified(t.NamedTuple):
-    """The findings of a verification that lets the run continue."""
+    """The warnings and notes about a host whose variables have passed verification."""
 
     warnings: list[str]
     # What changes when the role's unit replaces another tool's.
@@ -42,7 +42,10 @@ class Verified(t.NamedTuple):
 
 
 def verify_options(inputs: Inputs, render_unit: t.Callable[[], str]) -> Verified | Refusal:
-    """Validates the variables, and then the ownership of the host's etcd. `render_unit` needs parsed variables."""
+    """Validates a host's variables, and then checks that the role may operate the etcd that was found there.
+
+    `render_unit` returns the text of the role's systemd unit. It is called only if the variables could be parsed.
+    """
     options = inputs.options
     scope = inputs.discovered.scope
     invalid = _invalid_input(inputs)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides whether a cluster is known to encrypt its backups, and refuses to end that without a request."""
+"""Detects whether a cluster encrypts its backups, and refuses to stop encrypting unless the user asks for it."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def has_recipients(run: Run) -> bool:
 
 
 def lacks_recipients(run: Run) -> bool:
-    """Returns whether this host has neither backup recipients nor a request for unencrypted backups."""
+    """Returns whether this host has no public keys to encrypt backups to, and has not opted out of encryption."""
     return not has_recipients(run) and not run.options["requests_plaintext"]
 
 
@@ -73,7 +73,7 @@ def _members(run: Run) -> list[Run]:
 
 
 def host_evidence(run: Run) -> Evidence | None:
-    """Returns evidence from the hosts' timers, markers or variables that backups are encrypted, if there is any."""
+    """Returns evidence of backup encryption from the hosts' timers, marker files or variables, or else None."""
     for member in _members(run):
         if _timer_encrypts(member):
             return Evidence(f"the scheduled backup on {member.host} has recipients")
@@ -86,7 +86,10 @@ def host_evidence(run: Run) -> Evidence | None:
 
 
 def find_evidence(run: Run, catalog: Catalog) -> Evidence | None:
-    """Returns any evidence that backups are encrypted. Existing backups count only while no host has a marker."""
+    """Returns evidence that the cluster encrypts its backups, or None.
+
+    Existing backups count only while no host has a marker file that records whether encryption is on.
+    """
     evidence = host_evidence(run)
     if evidence:
         return evidence
@@ -160,7 +163,7 @@ def schedules_backups(run: Run) -> bool:
 
 
 def check_recipients_kept(run: Run, catalog: Catalog) -> t.Iterator[Refusal]:
-    """Refuses to store a backup or write a timer with this host's variables, if they have lost the recipients."""
+    """Refuses to continue if the cluster encrypts its backups, but this host's variables have no public keys."""
     if not lacks_recipients(run):
         return
     evidence = find_evidence(run, catalog)
@@ -170,7 +173,7 @@ def check_recipients_kept(run: Run, catalog: Catalog) -> t.Iterator[Refusal]:
 
 
 def still_encrypting(run: Run) -> list[str]:
-    """Returns the hosts with an encrypting timer that the run neither rewrites nor removes."""
+    """Returns the hosts with a scheduled, encrypted backup that the run neither reconfigures nor removes."""
     if run.operation.removes_cluster:
         return []
     rewritten = {member.host for member in run.everywhere if jobs.is_applied(member, BACKUP)}
@@ -194,7 +197,7 @@ def state_after(run: Run, catalog: Catalog) -> str:
 
 
 def due_state(run: Run, catalog: Catalog) -> str:
-    """Returns the state to write to this host's encryption marker, or ABSENT if it is current or there is no member."""
+    """Returns ON or OFF if this host's record of backup encryption must change to that state, or else ABSENT."""
     if not (run.operation.deploys or _has_data(run)):
         return ABSENT
     state = state_after(run, catalog)

@@ -25,11 +25,12 @@ def marker_path(run: Run) -> str:
 
 
 def marker_file(run: Run, state: str) -> FileData:
+    """Returns the path and content of the file that records backup encryption as ON or OFF."""
     return {"path": marker_path(run), "content": f"{state}\n"}
 
 
 def recorded_state(run: Run) -> str:
-    """Returns ON, OFF or ABSENT for this host's encryption marker. A damaged marker counts as ON."""
+    """Returns whether the host records backup encryption as ON or OFF, or ABSENT. A damaged file counts as ON."""
     checksum = run.observed["files"].get(marker_path(run))
     if checksum is None:
         return ABSENT

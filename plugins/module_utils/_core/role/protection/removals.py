@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists the protections that a run removes. The planner shows those that are settings of etcd."""
+"""Lists the safeguards that a run removes, such as scheduled backups, their encryption, or systemd sandboxing.
+
+Safeguards that are settings of etcd appear in the cluster's plan instead.
+"""
 
 from __future__ import annotations
 
@@ -34,14 +37,17 @@ class Protection(t.NamedTuple):
     description: str
 
 
-# The hosts that lose each protection. One of the whole cluster has none.
+# The hosts that lose each protection. The list is empty for a protection of the whole cluster.
 Removals = t.Dict[Protection, t.List[str]]
 
 
 def removed_protections(
     run: Run, catalog: encryption.Catalog, stores_backup: bool, leaving: t.Container[str]
 ) -> Removals:
-    """Returns the protections that the run removes, each with its hosts. The `leaving` hosts lose all their timers."""
+    """Returns the safeguards that the run removes, such as backup timers, each with the affected hosts.
+
+    `stores_backup` says whether the run itself takes a backup. The `leaving` hosts lose all their timers.
+    """
     removals: Removals = {protection: [] for protection in _lost_by_cluster(run, catalog, stores_backup)}
     for member in run.everywhere:
         for protection in (*_lost_by_timers(member, member.host in leaving), *_lost_by_unit(member)):

@@ -167,7 +167,7 @@ def check_members_started(run: Run, members: t.Sequence[MemberData]) -> t.Iterat
 
 
 def verify_members_respond(run: Run) -> Failure | None:
-    """Returns a failure if members still do not respond in the second plan, which follows their start."""
+    """Returns a failure if the run has started stopped members and planned again, but they still do not respond."""
     if not run.second_pass or run.plan["complete"]:
         return None
     step = f"Check their logs (journalctl --unit {run.options['service']}), and run the playbook again."
@@ -210,6 +210,7 @@ def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
 
 
 def _removal_commands(members: t.Iterable[MemberIdentity]) -> Text:
+    """Returns the playbook commands that remove these members, for use in a message."""
     return join_advice(
         "; ", (terms.playbook("remove", member=member["name"] or f"0x{member['id']}") for member in members)
     )
@@ -306,9 +307,9 @@ def _check_replacement(run: Run) -> t.Iterator[Refusal]:
 
 
 def check_member_removed(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refusal]:
-    """Refuses to stop the host of the removed member if it belongs to one of the remaining `members`.
+    """Refuses to stop etcd on the host named for removal if that host still belongs to one of the `members`.
 
-    That member may be unnamed because it never started, or may run under another name.
+    Such a member may be unnamed because it never started, or may run under another name.
     """
     name = run.options["member"]
     host = find_named(run.hosts, name)

@@ -17,7 +17,7 @@ from .state import Run
 
 
 def can_plan_first(run: Run) -> bool:
-    """Returns whether `deploy` can plan before it takes the lease."""
+    """Returns whether `deploy` can plan before it takes the lease that keeps other playbook runs off the hosts."""
     if is_reset_requested(run):
         return False
     certificates = run.certificate_plan
@@ -42,10 +42,10 @@ def ensures_authentication(run: Run) -> bool:
 
 
 def has_unverified_login(run: Run) -> bool:
-    """Returns whether the timers could get a login that etcd rejects.
+    """Returns whether the scheduled jobs could be configured with a root password that etcd rejects.
 
     The run's own queries may have used the previous password, or none: older versions respond to anybody. A restore
-    verifies the password in the data that it stages, and a repeated one stages none.
+    verifies the password in the data that it stages, but a repeated restore stages no data.
     """
     if ensures_authentication(run) or (run.operation.restores and run.plan["restore"]):
         return False
@@ -53,7 +53,7 @@ def has_unverified_login(run: Run) -> bool:
 
 
 def checks_host_certificates(run: Run) -> bool:
-    """Returns whether the plan has moves, and so must first verify certificates that the role does not maintain.
+    """Returns whether certificates that another tool maintains must be verified before the planned changes.
 
     Those files may have changed since the member started.
     """

@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps the accepted codes in a next step. `-e etcd_cluster_accept` replaces the list, and does not add to it."""
+"""Adds the refusal codes that the user has already accepted to the command that a failed task suggests.
+
+`-e etcd_cluster_accept` replaces the list, so a command with only the new code would drop the earlier ones.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,7 @@ from .state import unique
 
 
 def with_earlier_consents(result: Data, options: t.Mapping[str, t.Any], context: str) -> Data:
-    """Returns a failed task's result, with the codes that this run accepts added to each suggested rerun."""
+    """Returns a failed task's result, in which each suggested etcd_cluster_accept also has this run's codes."""
     kind = kind_of(result)
     if not kind:
         return result
@@ -33,7 +36,7 @@ def with_earlier_consents(result: Data, options: t.Mapping[str, t.Any], context:
 
 
 def _with_consents(part: Part, accepted: t.Sequence[str]) -> Part:
-    """Adds the `accepted` codes to a part of a remedy, if that part asks to run again with further accepted codes."""
+    """Returns a part of a suggested next step, with the `accepted` codes added if it sets etcd_cluster_accept."""
     # The consents of this run do not carry over to a command that names its playbook.
     if not isinstance(part, Command) or part.action != RERUN:
         return part

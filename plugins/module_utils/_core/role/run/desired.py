@@ -75,7 +75,7 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
 
 
 def _lease_ttl(options: Options, operation: ops.Operation) -> int:
-    """Returns the lifetime of the run's lease in seconds, which must outlast the longest move."""
+    """Returns the seconds for which a run locks a host. The lock must outlast the longest action on a member."""
     seconds = _WAITS_PER_MOVE * (options["wait_timeout"] or 0) + _LEASE_MARGIN_SECONDS
     reboot_timeout = str((options["reboot_options"] or {}).get("reboot_timeout", _REBOOT_TIMEOUT))
     if operation.reboots and reboot_timeout.isdecimal():
@@ -183,9 +183,7 @@ def _tls(options: Options, pki: str) -> Tls:
         "host_certificates": False,
         "trust_files": [],
         "tls_settings": {
-            flag: f"{pki}/{name.replace('_cert', '.crt').replace('_key', '.key').replace('_', '-')}"
-            for name, flag in flags(certificates=True).items()
-            if options["tls"]
+            flag: f"{pki}/{_pki_file_name(name)}" for name, flag in flags(certificates=True).items() if options["tls"]
         },
         "credentials": {
             name: host_credentials(options).get(name, f"{pki}/{file}") for name, file in client_files.items()
@@ -206,16 +204,22 @@ def _tls(options: Options, pki: str) -> Tls:
     }
 
 
+def _pki_file_name(option: str) -> str:
+    """Returns the file name for a certificate or key option, such as `peer-ca.crt` for `peer_ca_cert`."""
+    return option.replace("_cert", ".crt").replace("_key", ".key").replace("_", "-")
+
+
 def _network(options: Options) -> Network:
     """Returns the ports to open in the firewall, and the member's target for Prometheus."""
     urls = (*options["listen_peer_urls"], *options["listen_client_urls"], *options["metrics_urls"])
     external = [url for url in urls if not re.match(r"https?://(127[.]|\[::1\])", url)]
     address = options["address"]
+    url_host = f"[{address}]" if ":" in address else address
     return {
         "firewall_ports": unique(url.rstrip("/").rpartition(":")[2] for url in external),
         "scrape_target": {
             "name": options["member_name"],
-            "address": f"[{address}]" if ":" in address else address,
+            "address": url_host,
             "metrics_urls": options["metrics_urls"],
             "client_urls": options["client_urls"],
         },
@@ -233,7 +237,7 @@ def _settings(options: Options, paths: Paths, tls_settings: dict[str, str]) -> D
 
 
 def _rehearsal_binary(options: Options, operation: ops.Operation, binary: str) -> str:
-    """Returns the etcd binary with which to rehearse a backup. `binary` is the one that the inventory describes."""
+    """Returns the etcd binary for the test restore of a backup. `binary` is the path that the inventory describes."""
     if operation.only_backs_up and "program_dir" in options["explicit"]:
         return binary
     # Prefer the member's present binary, because a backup precedes the installation of another one.
@@ -241,15 +245,16 @@ def _rehearsal_binary(options: Options, operation: ops.Operation, binary: str) -
 
 
 def _backup_options(options: Options, operation: ops.Operation, binary: str) -> BackupOptions:
-    """Returns the options of a backup to the controller. `binary` is for its rehearsal."""
+    """Returns the options of a backup to the controller. `binary` is the etcd for any test restore."""
     # Retention could delete the snapshot that is about to be restored.
     keeps_all = operation.restores_file or operation.copies_keys
     existing = options["rehearse_from"] if operation.only_backs_up else ""
+    rehearses = options["backup_rehearse"] or existing
     return {
         "keep": _KEEP_ALL_BACKUPS if keeps_all else options["backup_keep"],
         "keep_days": 0 if keeps_all else options["backup_keep_days"],
         "src": existing,
-        "rehearse_with": binary if options["backup_rehearse"] or existing else "",
+        "rehearse_with": binary if rehearses else "",
     }
 
 

@@ -21,7 +21,7 @@ def first_host(run: Run) -> str:
 
 
 def lease_host(run: Run) -> str:
-    """Returns the host on which a run takes the lease first."""
+    """Returns the host that a run locks first against other playbook runs."""
     if run.excluded:
         # Runs with different limits must compete for the same lease first, or each could wait for the other.
         return run.group[0]
@@ -34,11 +34,12 @@ def other_host(run: Run) -> str:
 
 
 def desired_members(run: Run) -> list[Data]:
+    """Returns the member name and peer URLs that the inventory gives each reachable host."""
     return [{"name": host["name"], "peer_urls": host["peer_urls"]} for host in run.hosts]
 
 
 def lacks_binaries(run: Run) -> bool:
-    """Returns whether any host of the role's own cluster has no working etcd binary."""
+    """Returns whether any host lacks a working etcd binary. False if another tool manages the cluster."""
     return not run.desired["is_foreign"] and any(not host.observed["version"] for host in run.everywhere)
 
 

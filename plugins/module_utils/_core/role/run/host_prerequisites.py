@@ -110,7 +110,7 @@ def check_overridden_settings(run: Run) -> t.Iterator[Refusal]:
     for path, name, value in (options["instance"] or options["own"]).get("overrides", ()):
         if name == UNSUPPORTED_ARCH:
             continue
-        # A variable without a value is from a drop-in, and loses to the role's environment files.
+        # None marks a variable from a drop-in, which applies only if the role's environment files do not set it.
         is_added = value is None and name not in wanted and name not in _NEVER_IN_EFFECT
         is_replaced = value is not None and value != wanted.get(name)
         if is_added or is_replaced:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The changes that a run with --limit refuses, apart from the moves of its plan."""
+"""Refuses changes to certificates, client URLs and excluded hosts in a run with --limit."""
 
 from __future__ import annotations
 

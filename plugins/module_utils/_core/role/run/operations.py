@@ -33,86 +33,86 @@ class Guard(enum.Flag):
 
 
 class Operation(t.NamedTuple):
-    """The properties of one entry point of the role. In the comments on the fields, "it" is the operation.
+    """The properties of one entry point of the role.
 
     `name` is the entry point. With a selection of keys, `restore` runs the operation `restore_keys`.
     """
 
     name: str
-    # The guards that do not stop it.
+    # The checks of the cluster's identity that only warn, and do not stop the operation.
     exempt: Guard = Guard.NONE
-    # It does harm without these variables, although it is exempt from Guard.VARIABLES.
+    # The variables without which the operation does harm, although it is exempt from Guard.VARIABLES.
     relies_on: tuple[str, ...] = ()
-    # It only shows the cluster or a plan, as any operation does in check mode.
+    # The operation only shows the cluster or a plan, as any operation does in check mode.
     is_preview: bool = False
-    # It changes nothing on the members, so an etcd that discovery does not understand is only a warning.
+    # The operation changes nothing on the members, so an etcd that discovery does not understand is only a warning.
     only_reads: bool = False
-    # It works on another tool's cluster, and leaves that tool's configuration as it is.
+    # The operation works on another tool's cluster, and leaves that tool's configuration as it is.
     on_foreign: bool = False
-    # It also works on the etcd that a Kubernetes distribution runs.
+    # The operation also works on the etcd that a Kubernetes distribution runs.
     on_distribution: bool = False
-    # On another tool's cluster, it stops or starts members.
+    # On another tool's cluster, the operation stops or starts members.
     stops_members: bool = False
     starts_members: bool = False
-    # With --limit, it inspects the other hosts of the group by delegation, and does not change them.
+    # With --limit, the operation inspects the other hosts of the group by delegation, and does not change them.
     supports_limit: bool = False
-    # It can do without a host whose configuration cannot be read.
+    # The operation can do without a host whose configuration cannot be read.
     tolerates_unreadable_hosts: bool = False
 
-    # It ends with the members and the features that the inventory describes.
+    # The operation ends with the members and the features that the inventory describes.
     deploys: bool = False
-    # It lists every difference from the inventory, and accepts the consents that resolve one.
+    # The operation lists every difference from the inventory, and accepts the consents that resolve one.
     reconciles: bool = False
-    # It plans for hosts without a member, which may need an address.
+    # The operation plans for hosts without a member, which may need an address.
     adds_members: bool = False
-    # It plans for hosts that lack etcd, or the requested version of it.
+    # The operation plans for hosts that lack etcd, or the requested version of it.
     installs: bool = False
-    # The only actions that its plan may have, if they are restricted.
+    # The only actions that the plan may have, if they are restricted.
     allowed_moves: frozenset[str] = frozenset()
     # The option that has the target version, which is also an option of the planner.
     version_option: t.Literal["", "upgrade_to", "downgrade_to"] = ""
-    # It restarts the members in etcd_cluster_members, or reboots their hosts.
+    # The operation restarts the members in etcd_cluster_members, or reboots their hosts.
     selects_members: bool = False
     reboots: bool = False
     # What happens to the member in etcd_cluster_member, or to all members.
     removes_member: bool = False
     replaces_member: bool = False
     removes_cluster: bool = False
-    # It disarms the alarms, and defragments the databases.
+    # The operation disarms the alarms, and defragments the databases.
     maintains: bool = False
-    # It makes another tool's members the role's own.
+    # The operation makes another tool's members the role's own.
     takes_over: bool = False
 
-    # It creates a new cluster from a snapshot, which has its own users and authentication state.
+    # The operation creates a new cluster from a snapshot, which has its own users and authentication state.
     restores: bool = False
-    # That snapshot is made from the data of a surviving member.
+    # The snapshot to restore is made from the data of a surviving member.
     uses_survivor: bool = False
-    # It copies keys from a snapshot into the running cluster.
+    # The operation copies keys from a snapshot into the running cluster.
     copies_keys: bool = False
-    # It backs up the cluster before it discards the data, and needs the running members only for that.
+    # The operation backs up the cluster before it discards the data, and needs the running members only for that.
     backs_up_first: bool = False
-    # It takes a backup before its change, unless etcd_cluster_backup_before_change is false.
+    # The operation takes a backup before its change, unless etcd_cluster_backup_before_change is false.
     backs_up_before: bool = False
-    # The backup is its purpose, so it has further options and no alternative.
+    # The backup is the operation's purpose, so it has further options and no alternative.
     only_backs_up: bool = False
-    # It has no step that plans, so its identification shows the protections that it removes.
+    # The operation has no step that plans, so its identification shows the protections that it removes.
     acts_without_plan: bool = False
 
     # These two apply only to the role's own members. Rules read the result in `Run.desired`.
     enables_authentication: bool = False
     installs_certificates: bool = True
-    # Its plan lists the certificates that are due.
+    # The operation's plan lists the certificates that are due.
     shows_certificates: bool = False
-    # It renews certificates that are not due.
+    # The operation renews certificates that are not due.
     rotates_certificates: bool = False
-    # It moves the members' URLs from http to https.
+    # The operation moves the members' URLs from http to https.
     changes_scheme: bool = False
-    # Its plan shows and checks what changes for the clients.
+    # The operation's plan shows and checks what changes for the clients.
     plans_clients: bool = False
 
-    # It collects the evidence for a diagnosis in its inspection.
+    # The operation collects the evidence for a diagnosis in its inspection.
     diagnoses: bool = False
-    # It compares the hosts and the clients with the inventory, and reports what fails as findings.
+    # The operation compares the hosts and the clients with the inventory, and reports what fails as findings.
     compares: bool = False
 
     @property
@@ -129,11 +129,12 @@ class Operation(t.NamedTuple):
 
     @property
     def restores_file(self) -> bool:
+        """Whether the operation restores a backup file, as opposed to the data of a surviving member."""
         return self.restores and not self.uses_survivor
 
     @property
     def uses_member_list(self) -> bool:
-        """Whether the clients' endpoints follow from the members, because there is no plan."""
+        """Whether the clients' endpoints come from the live member list, because the operation makes no plan."""
         return self.compares or self.removes_member
 
     @property
@@ -147,9 +148,9 @@ class Operation(t.NamedTuple):
 
 # For an operation that changes nothing and stores no backup.
 _REPORTS_ONLY = ~Guard.NONE
-# For one that installs neither the CAs nor the name.
+# For an operation that installs neither the CAs nor the name.
 _INSTALLS_NOTHING = Guard.CAS | Guard.DEFAULT_NAME
-# For one that also needs only the running members.
+# For an operation that also needs only the running members.
 _USES_API = _INSTALLS_NOTHING | Guard.STOPPED_CLUSTERS
 _BACKUP_RULES = ("backup_keep", "backup_keep_days", "backup_recipients")
 
@@ -166,7 +167,7 @@ _RESTART = Operation(
     supports_limit=True,
 )
 _RESTORE = _DEPLOYMENT._replace(
-    # It keeps the data of every host.
+    # The operation keeps the data of every host.
     exempt=Guard.STOPPED_CLUSTERS,
     on_foreign=True,
     stops_members=True,

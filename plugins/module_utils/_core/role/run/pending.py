@@ -18,6 +18,7 @@ from .state import Run
 
 
 def _is_configured(run: Run) -> bool:
+    """Returns whether the role's file with etcd's settings exists on the host."""
     return run.observed["files"][run.desired["settings_file"]] is not None
 
 
@@ -107,7 +108,7 @@ def needs_trial(run: Run) -> bool:
 
 
 def needs_staging(run: Run) -> bool:
-    """Returns whether this host has files to compare and stage, or a start to test."""
+    """Returns whether the run must prepare new files beside this host's live ones, or test that etcd can start."""
     if run.desired["is_foreign"] or (run.check_mode and not _is_configured(run)):
         return False
     if run.operation.changes_version:
@@ -125,7 +126,10 @@ def can_test(run: Run) -> bool:
 
 
 def needs_commit(run: Run) -> bool:
-    """Returns whether files are still staged after the moves. A restart or a renewal commits the change itself."""
+    """Returns whether new files still wait beside the live ones after the planned actions.
+
+    A restart or a certificate renewal puts its files in place itself.
+    """
     if run.check_mode or not (run.change and run.change["pending"]) or is_restarted(run):
         return False
     only_leaves = set(run.change["changed_paths"]) <= set(run.desired["leaf_files"])
@@ -133,7 +137,7 @@ def needs_commit(run: Run) -> bool:
 
 
 def needs_enabling(run: Run) -> bool:
-    """Returns whether the member's unit must still be enabled, or systemd reloaded, after the moves."""
+    """Returns whether the member's unit must still be enabled, or systemd reloaded, after the planned actions."""
     service = run.observed["service"]
     moves = run.plan["plan"] if run.maybe_plan else []
     # A bootstrap enables the unit of a member that was not running.
@@ -180,6 +184,7 @@ def has_unfinished_change(run: Run) -> bool:
 
 
 def needs_resuming(run: Run) -> bool:
+    """Returns whether the run must first finish or roll back an interrupted change to this host's files."""
     return has_unfinished_change(run) and not run.desired["read_only"]
 
 

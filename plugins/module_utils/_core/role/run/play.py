@@ -32,7 +32,10 @@ def _scope(run: Run) -> Scope:
 
 
 def check_keywords(host: str, group_size: int, run_once: bool, delegate_to: str | None) -> Refusal | None:
-    """Refuses the keywords that would attribute one host's member to the others, which looks like a split brain."""
+    """Refuses `run_once` and `delegate_to` on the role, if the cluster has several hosts.
+
+    They would attribute one host's member to the others, which looks like a split brain.
+    """
     if group_size < 2:
         return None
     keywords = []
@@ -94,7 +97,7 @@ def _several_clusters(run: Run) -> Refusal | None:
 
 
 def _omitted_hosts(run: Run) -> Refusal | None:
-    """Refuses a plan for a part of the group, to which the other members would appear to have no host."""
+    """Refuses a play that skips the role on some required hosts, whose members would then appear to have no host."""
     omitted = [host for host in run.group if host in run.batch and host not in run.play_hosts]
     if not (omitted and _scope(run).needs_all_hosts):
         return None
@@ -122,7 +125,10 @@ def dropped_but_reachable(run: Run, hosts: t.Sequence[str]) -> Refusal:
 
 
 def _outside_variables(run: Run) -> Refusal | None:
-    """Refuses a first host outside the group that lacks the group's variables, such as a backup's recipients."""
+    """Refuses a play whose first host is outside the cluster's group, and has other role variables than the group.
+
+    Tasks with `run_once` would use that host's values, for example for the keys that encrypt a backup.
+    """
     members = [with_prefix(options) for options in run.options_of.values()]
     if run.host in run.group or not members:
         return None

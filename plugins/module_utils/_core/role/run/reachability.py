@@ -25,7 +25,7 @@ def connection_errors(run: Run) -> dict[str, str]:
 
 
 def connected_hosts(run: Run) -> t.Iterator[Run]:
-    """Yields the state of each host in the play that has its options. The task's own host may be unreachable."""
+    """Yields the state of each host in the play that the role could reach. The task's own host may be missing."""
     return (host for host in map(run.of, run.play_hosts) if host.maybe_options)
 
 
@@ -58,7 +58,7 @@ def host_unreachable(run: Run, errors: t.Mapping[str, str], members: t.Sequence[
 
 
 def check_any_reachable(run: Run, responding: t.Sequence[str]) -> t.Iterator[Refusal]:
-    """Refuses `recover` if no host has responded to its ping. It can continue with any of them."""
+    """Refuses `recover` if no host has responded to a ping. One reachable host is enough to continue."""
     if not responding:
         hosts = ",".join(run.unreachable or ())
         step = f"Check the network and Ansible's login (ansible {hosts} -m ping), and run this again."
@@ -125,4 +125,5 @@ def _replacement_advice(hosts: str, dead: t.Sequence[MemberData], absent_count: 
 
 
 def _name(member: MemberData) -> str:
+    """Returns the member's name, or its hexadecimal ID if it has no name."""
     return member["name"] or f"0x{member['id']}"

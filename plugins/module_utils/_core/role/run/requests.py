@@ -24,6 +24,9 @@ def plan_request(run: Run) -> Data:
     rebuilds = operation.replaces_member and options["member"] in run.host_of
     # After `uninstall` has wiped the data, the CAs are no sign of a lost cluster.
     was_wiped = any(host.observed["files"][host.desired["wiped_file"]] for host in run.everywhere)
+    has_earlier_ca = run.desired["private_ca"] and run.ca["exists"] and not was_wiped
+    shows_certificates = is_first_plan and operation.shows_certificates
+    remove_unlisted = not rebuilds if operation.replaces_member else options["remove_unlisted"]
     return {
         "hosts": planned_hosts(run),
         "limit": [host.member_name for host in run.everywhere] if run.excluded else None,
@@ -33,10 +36,10 @@ def plan_request(run: Run) -> Data:
         "downgrade_to": run.desired["version"] if operation.downgrades else None,
         "restore_from": run.snapshot["snapshot"] if run.operation.restores else None,
         "assume_stopped": operation.uses_survivor,
-        "remove_unlisted": not rebuilds if operation.replaces_member else options["remove_unlisted"],
+        "remove_unlisted": remove_unlisted,
         "rebuild": options["member"] if rebuilds else None,
-        "certificates": run.certificate_plan["due"] if is_first_plan and operation.shows_certificates else [],
-        "ca_dir": options["ca_dir"] if run.desired["private_ca"] and run.ca["exists"] and not was_wiped else None,
+        "certificates": run.certificate_plan["due"] if shows_certificates else [],
+        "ca_dir": options["ca_dir"] if has_earlier_ca else None,
         # Consent to a recovery gives up the rest of the old cluster.
         "forget": options["name"] if operation.uses_survivor else options["forget"],
         "take_snapshots": is_first_plan and operation.upgrades and options["upgrade_take_snapshots"],
@@ -96,11 +99,12 @@ def recovery_host(host: HostData, directory: t.Mapping[str, t.Any]) -> Data:
 
 
 def survivor_host(run: Run) -> str:
+    """Returns the inventory host of the member from whose data `recover` rebuilds the cluster."""
     return run.host_of[run.recovery["survivor"]]
 
 
 def _current_scheme(run: Run, of_peers: bool = False) -> str:
-    """Returns "https:" if all client URLs, or peer URLs, of the member had it before the migration, or else "http:"."""
+    """Returns the scheme of the member's client or peer URLs before the TLS migration. A mix counts as "http:"."""
     member = next(listed for listed in run.before_migration["members"] if listed["name"] == run.member_name)
     urls = member["peer_urls"] if of_peers else member["client_urls"]
     if all(url.startswith("https:") for url in urls):

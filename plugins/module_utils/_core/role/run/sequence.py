@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The moves of a plan, in order. Every host must get the same list."""
+"""Turns a plan into the ordered actions (moves) over which the role's tasks loop. Every host gets the same list."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ _TASK_FILES = {
 
 
 def moves(run: Run) -> list[Turn]:
-    """Returns the moves to make: first those that renew certificates, then those of the plan.
+    """Returns the actions for the role's task loop: first certificate renewals, then those of the plan.
 
-    Each move names a file of tasks/moves. The list may end early with `plan_again`, which makes those of a new plan.
+    Each action names a file in tasks/moves. The list may end early with `plan_again`, which applies a new plan.
     """
     planned = [] if run.check_mode or run.certificates_only else planned_moves(run)
     tls_moves = []
@@ -41,7 +41,7 @@ def moves(run: Run) -> list[Turn]:
 
 
 def planned_moves(run: Run) -> list[Turn]:
-    """Returns the moves of the plan: first those for several members at once, then those for one member at a time."""
+    """Returns the plan's actions: first those for several members at once, then those for one member at a time."""
     plan = run.plan
     actions = []
     if plan["bootstrap"]:
@@ -56,7 +56,7 @@ def planned_moves(run: Run) -> list[Turn]:
 
 
 def _rolling_moves(run: Run) -> t.Iterator[Turn]:
-    """Yields the plan's moves for one member at a time, each after the moves that must prepare it."""
+    """Yields the plan's actions on single members, each after its preparations, such as a stop before a removal."""
     sequence = run.plan["sequence"]
     healthy = [member["id"] for member in run.plan["members"] if member["healthy"]]
     is_foreign = rebuilds_foreign(run)
@@ -78,10 +78,11 @@ def _rolling_moves(run: Run) -> t.Iterator[Turn]:
 
 
 def _move(run: Run, action: str, name: str = "") -> Turn:
-    """Returns a move with its task file. `name` is the member that it concerns, if there is a single one."""
+    """Returns an action as an item of the role's task loop. `name` is its member, if it concerns only one."""
+    task_file = run.operation.restart_action if action == "restart" else _TASK_FILES.get(action, action)
     return {
         "action": action,
-        "file": run.operation.restart_action if action == "restart" else _TASK_FILES.get(action, action),
+        "file": task_file,
         "name": name,
         "host": run.host_of.get(name, ""),
         "label": f"{action} {name}".strip(),
@@ -89,7 +90,7 @@ def _move(run: Run, action: str, name: str = "") -> Turn:
 
 
 def _member_move(run: Run, action: str, member: MemberIdentity) -> Turn:
-    """Returns a move for one member, with its ID, its peer URLs and what else the plan does with it."""
+    """Returns the loop item for an action on one member, with the member's ID, peer URLs and other planned changes."""
     plan = run.plan
     name = member["name"] or ""
     updated = [move["member"]["id"] for move in plan["sequence"] if move["action"] == "update_peer_urls"]

@@ -66,7 +66,7 @@ class MissingState(LookupError):
 
 
 class _Value(t.Generic[T]):
-    """An attribute of Run that is read once, from the variable of its name."""
+    """A descriptor for an attribute of Run that reads one of the role's internal Ansible variables."""
 
     def __init__(self, key: str = "", *, shared: bool = False, name: str = "") -> None:
         """Declares an attribute that reads the variable `name`, by default the one named after the attribute.
@@ -130,7 +130,7 @@ class Run:
     # Registered instead of a plan, which needs a login.
     planned_reset = _Optional[OutcomeData]("resets_password", shared=True, name="plan")
     verified = _Optional[PlanData]("plan", shared=True)
-    # Without members if the cluster cannot be queried.
+    # The cluster's status, which has no members if the cluster cannot be queried.
     status = _Required[StatusData](shared=True)
     history = _Optional[HistoryData]("reported")
     downloads = _Required[Downloads]("archives", shared=True)
@@ -145,7 +145,7 @@ class Run:
     removal = _Required[Membership]("members", shared=True)
     wiped = _Optional[Wiped]("deleted")
     retired = _Optional[Retired]("remaining", shared=True)
-    # Only `remove` and `uninstall` register it. The other operations have it in their plan.
+    # The fate of discarded data, in `remove` and `uninstall`. The other operations have it in their plan.
     disposal = _Optional[Disposal]("fates", shared=True)
     uninstalled = _Optional[Uninstalled]("remaining")
     backup_run = _Required[BackupData](shared=True)
@@ -188,18 +188,24 @@ class Run:
     # The current items of loops.
     move = _Required[Turn](shared=True)
     maybe_move = _Optional[Turn](shared=True, name="move")
-    # While the clients are only inspected, it has only the keys of a Target.
+    # The current client. While the clients are only inspected, it has only the keys of TargetData.
     client = _Required[Update](shared=True)
     ca_import = _Required[CaImport](shared=True)
     leased_host = _Required[str](shared=True)
     migration_stage = _Required[str](shared=True)
 
-    # Set by a task for the file that it includes.
+    # The variables that a task sets for itself, or for the file that it includes.
+    # Whether the current change replaces only certificates.
     certificates_only = _Flag()
+    # Whether the run is planning again, after it has started members or taken Raft snapshots.
     second_pass = _Flag()
+    # Whether the plan includes every restart of a certificate rotation.
     whole_rotation = _Flag()
+    # Whether the clients are being moved off endpoints that will close.
     handover = _Flag()
+    # Whether the clients are being moved off the member that `remove` removes.
     draining = _Flag()
+    # The hosts that have not responded to the ping of `recover`.
     unreachable = _Optional[t.List[str]](shared=True)
 
     # The variables in vars/main. Only the task's own host has them.
@@ -282,7 +288,7 @@ class Run:
 
     @cached_property
     def options(self) -> Options:
-        """The options of the host, with the CA and backup directories that all hosts together identify."""
+        """The host's parsed role variables. The default CA and backup directories depend on facts from all hosts."""
         own = self.host_options
         if own.get("survey"):
             return with_directories(own, self.options_of.values())
@@ -290,6 +296,7 @@ class Run:
 
     @property
     def desired(self) -> Desired:
+        """The paths, settings and jobs that the inventory describes for this host."""
         return self.options["desired"]
 
     @property
@@ -339,7 +346,10 @@ class Run:
 
     @property
     def lost_hosts(self) -> list[str]:
-        """The hosts without which `recover` continues. It has refused a dropped host that is reachable."""
+        """The unreachable hosts without which `recover` continues.
+
+        They include the hosts that Ansible has dropped from the play: the run is refused if one of those is reachable.
+        """
         return [*(self.unreachable or ()), *self.dropped_hosts]
 
     def latest_options(self, host: str) -> Options | None:
@@ -364,6 +374,7 @@ class Run:
 
     @property
     def outside_limit(self) -> list[str]:
+        """The hosts of the group that --limit excludes. Empty if the operation does not support --limit."""
         return outside_limit(self._variables, self.operation, self.options["group"])
 
     @cached_property
@@ -402,7 +413,7 @@ def _results_by_host(loop: Data | None) -> dict[str, Data]:
 
 
 def _role_id(options: t.Mapping[str, t.Any] | None) -> str | None:
-    """Returns the ID of the use of the role that has registered these options."""
+    """Returns the ID that tells which inclusion of the role has registered these options, or None without options."""
     return options.get("role_id") if options else None
 
 
