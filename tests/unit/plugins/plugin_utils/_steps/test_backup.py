@@ -50,3 +50,10 @@ def test_v2_keys_that_a_backup_lacks_are_named(keys):
     run.observed()["version"] = "3.5.30"
     step = play("backup.take", run.context(), member_data={"data": {"v2_keys": keys}})
     assert ["/flannel" in warning for warning in step.warnings] == [True] * len(keys)
+
+
+def test_a_restore_continues_if_its_backup_was_saved_before_the_failure():
+    answer = {**error("server_error"), "snapshot": {"path": "/b/saved.db"}}
+    step = play("backup.take", restoring(backup_dir="/b").context(), etcd_backup=answer)
+    assert (step.outcome, step.warnings) == ("ok", [answer["msg"]])
+    assert step.result["snapshot"]["path"] == "/b/saved.db"

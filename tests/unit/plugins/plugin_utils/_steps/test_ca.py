@@ -110,3 +110,9 @@ def test_a_stage_begins_with_one_rename(name):
 
 def test_the_new_cas_are_copied_before_they_are_deleted():
     assert play("ca.replace_old", with_ca().context()).labels == ["ca_files", "host_cleanup", READ]
+
+
+def test_without_imported_keys_only_the_certificates_are_stored():
+    run = with_ca("adopt", exists=False, keys={}).discover(instance())
+    args = play("ca.store", run.context()).args("ca_files")
+    assert (args["keys"], list(args["certificates"])) == ({}, ["/ca/ca.crt", "/ca/peer-ca.crt"])

@@ -119,3 +119,21 @@ def test_the_handshakes_are_verified_with_or_without_a_lease():
     assert play("change.verify_tls", Run().context()).labels == [HANDSHAKE, RELEASE]
     assert play("change.verify_tls", Run().context(), leases={}).labels == [HANDSHAKE]
     assert play("change.verify_tls", Run(tls=False).context()).outcome == "idle"
+
+
+def test_a_commit_does_not_rewrite_a_current_history():
+    run = Run()
+    run.observed()["history"]["record"] = None
+    first = play("change.commit", run.context(change=change(SETTINGS)))
+    run.observed()["history"]["record"] = first.args(COMMIT)["history"]["record"]
+    second = play("change.commit", run.context(change=change(SETTINGS)))
+    assert (second.labels, second.args(COMMIT).get("history")) == ([COMMIT], None)
+
+
+@pytest.mark.parametrize("is_deployed", [True, False])
+def test_check_mode_shows_the_script_only_on_a_deployed_host(is_deployed):
+    run = finishing(Run(check_mode=True, is_deployed=is_deployed))
+    run.observed()["files"][SCRIPT] = None
+    step = play("change.finish", run.context())
+    shown = [call.args["files"][0]["path"] for call in step.all("etcd_host_files")]
+    assert (step.outcome, SCRIPT in shown) == ("ok", is_deployed)

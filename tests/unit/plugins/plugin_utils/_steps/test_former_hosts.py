@@ -40,3 +40,9 @@ def test_a_dead_host_outside_the_group_is_only_a_warning(failure):
 
 def test_the_controller_is_never_cleaned():
     assert clean("n4", "a4").calls == []
+
+
+def test_a_unit_that_the_role_has_not_installed_is_not_disabled():
+    found = {"instances": [{**FOUND["instances"][0], "managed": False}]}
+    (call,) = clean("n3", "a3", found=found).all("host_cleanup")
+    assert "etcd.service" not in call.args["units"]

@@ -133,3 +133,11 @@ def test_a_new_member_gets_its_address_on_the_network_of_the_others(resolved, ou
         outcome,
         ["10.1.0.3"] * (outcome == "ok"),
     )
+
+
+def test_without_the_ca_keys_a_host_keeps_trusting_its_installed_bundles():
+    run = Run()
+    run.ca.update(usable=[], keys={})
+    inspection = {"contents": {f"{PKI}/ca.crt": "INSTALLED", f"{PKI}/peer-ca.crt": "INSTALLED PEER"}}
+    step = play("hosts.inspect", run.context(), etcd_host_info=inspection)
+    assert step.result["trust"]["bundles"] == ["INSTALLED", "INSTALLED PEER"]

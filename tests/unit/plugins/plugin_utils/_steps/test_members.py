@@ -241,3 +241,10 @@ def test_only_the_last_membership_change_may_warn_of_the_fault_tolerance(moves, 
     run.moves(*moves)
     (call,) = play("members.remove", state).all("etcd_member absent")
     assert ("QUORUM_ETCD_INTERIM" in call.environment) == is_interim
+
+
+def test_a_service_that_does_not_exist_is_not_stopped():
+    run = Run()
+    run.observed("h3")["service"]["known"] = False
+    step = play("members.stop", run.context("h3", move={"host": "h3"}))
+    assert (step.outcome, step.labels) == ("ok", ["etcd_gate stoppable"])

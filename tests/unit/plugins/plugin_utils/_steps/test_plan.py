@@ -161,3 +161,14 @@ def test_a_downgrade_is_finished_only_when_no_move_remains(entry_point, has_move
         outcome,
         labels,
     )
+
+
+@pytest.mark.parametrize(("cluster_id", "is_shown"), [("c1", True), ("other", False)])
+def test_a_restore_shows_the_key_count_only_of_the_cluster_that_it_replaces(cluster_id, is_shown):
+    answers = {
+        PLAN: refused("would_replace_data"),
+        "member_data": {"data": {"directories": ["/data/member"], "cluster_id": "c1"}},
+        "etcd_cluster_info": {"cluster_id": cluster_id, "key_count": 4711},
+    }
+    step = play("plan.cluster", restoring().context(), **answers)
+    assert (step.outcome, "4711" in step.result["text"]) == ("would_replace_data", is_shown)

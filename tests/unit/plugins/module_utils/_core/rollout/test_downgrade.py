@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.downgrad
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Host as FoundHost
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster, Transfer
 
 from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import playbook_step
@@ -336,3 +336,14 @@ def test_etcd_error_is_quoted():
     refusal = rules.refused_by_etcd(of("3.7.3"), V36, "etcdserver: invalid downgrade target version")
     assert refusal.code == "version_unsupported"
     assert "invalid downgrade target version" in refusal.message
+
+
+@pytest.mark.parametrize("is_receiving", [True, False])
+def test_a_member_that_receives_a_snapshot_is_awaited_and_not_removed(is_receiving):
+    absent = dead("m3")
+    observed = running({"m1": "3.7.3", "m2": "3.7.3"}, healthy("m1"), healthy("m2"), absent)
+    observed = replace(observed, transfers=(Transfer(absent.record.member_id, True, is_receiving),))
+    refusal = check_preconditions(observed, V36)
+    assert refusal.code == "cluster_unsettled"
+    assert ("etcd_cluster_wait_timeout" in playbook_step(refusal)) is is_receiving
+    assert ("quorum.etcd.remove" in playbook_step(refusal)) is not is_receiving

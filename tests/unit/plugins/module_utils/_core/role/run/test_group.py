@@ -145,3 +145,9 @@ def test_a_tls_migration_never_goes_back_to_plaintext(current, step, peer, liste
     assert options["client_urls"] == before["client_urls"]
     assert len(options["listen_client_urls"]) == listeners
     assert requests.plan_request(context)["serve_both"] is (current == "http")
+
+
+def test_a_query_host_is_chosen_before_the_hosts_are_checked():
+    run = Run()
+    run.host("h1")["running"] = False
+    assert query_host(run.context(checked=None)) == "h2"
