@@ -45,7 +45,7 @@ _WITHOUT_CLIENTS = "To run without the clients, add -e etcd_cluster_clients=[]."
 
 
 def _has_failed(result: ClientState) -> bool:
-    """Returns whether client_files gave no result for a client, for any reason but an unreachable host."""
+    """Returns whether the client_files module has failed or was skipped for a client whose host is reachable."""
     return "installed" not in result and not result.get("unreachable")
 
 
@@ -65,6 +65,7 @@ def _client_failure(lines: t.Sequence[str]) -> Failure | None:
 
 
 def _labels_with_outdated_files(run: Run) -> set[str]:
+    """Returns the label ("CLIENT on HOST") of each managed client whose files need an update."""
     return {target["label"] for target, state in inspected_targets(run) if state.get("changed_paths")}
 
 

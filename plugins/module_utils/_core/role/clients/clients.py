@@ -50,7 +50,10 @@ def has_clients(run: Run) -> bool:
 
 
 def inspected_targets(run: Run) -> list[tuple[TargetData, ClientState]]:
-    """Returns each client on each of its hosts, with the result of its last inspection. Empty before the first."""
+    """Returns each client on each of its hosts, with the result of its last inspection.
+
+    The list is empty until the clients have been inspected.
+    """
     targets = client_targets(run)
     if not run.client_states:
         return []
@@ -58,6 +61,7 @@ def inspected_targets(run: Run) -> list[tuple[TargetData, ClientState]]:
 
 
 def unreachable_clients(run: Run) -> list[str]:
+    """Returns the label ("CLIENT on HOST") of each managed client whose host could not be reached."""
     return [target["label"] for target, state in inspected_targets(run) if state.get("unreachable")]
 
 
@@ -185,7 +189,10 @@ def _certificate_requirements(run: Run, config: ClientConfig) -> Data:
 
 
 def postpones_certificates(run: Run) -> bool:
-    """Returns whether new client certificates must wait: their CA exists, but this run or stage cannot sign with it."""
+    """Returns whether new client certificates must wait, because this run lacks the keys of the CAs that now sign.
+
+    A later stage of a CA rotation may have those keys. The result is false for CAs that are yet to be created.
+    """
     has_read_cas = run.maybe_checked is not None and _changes_certificates(run)
     if not has_read_cas:
         return False
@@ -193,7 +200,10 @@ def postpones_certificates(run: Run) -> bool:
 
 
 def unsigned_clients(run: Run) -> dict[str, str]:
-    """Returns the clients that need a new certificate now, which this run cannot sign. Maps label to reason."""
+    """Returns the clients that do not work without a new certificate, if this run cannot sign one.
+
+    The result maps "CLIENT on HOST" to the reason why the certificate is needed.
+    """
     if not postpones_certificates(run):
         return {}
     reasons = {}

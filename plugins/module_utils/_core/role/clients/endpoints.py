@@ -39,9 +39,9 @@ def _voter_urls(members: t.Iterable[MemberData]) -> dict[str, list[str]]:
 
 
 def _as_endpoints(run: Run, urls_per_member: t.Iterable[t.Sequence[str]]) -> list[str]:
-    """Merges the members' client URLs into one endpoint list, with loopback URLs only if there are no others.
+    """Returns the members' client URLs as one endpoint list, with loopback URLs only if there are no others.
 
-    An address that is in the inventory gets the first scheme that its member has for it there.
+    If the inventory has the same host and port, its first such URL decides between http and https.
     """
     preferred_urls = {}
     for urls in _inventory_urls(run).values():
@@ -146,6 +146,7 @@ class UrlTransition(t.NamedTuple):
 
     @property
     def closing(self) -> list[str]:
+        """The client URLs that work before the plan, but not after it."""
         return sorted(self.before - self.after)
 
     @property

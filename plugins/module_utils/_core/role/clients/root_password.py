@@ -106,7 +106,8 @@ def login_step(run: Run) -> str:
 def with_login_step(run: Run, result: t.Mapping[str, t.Any]) -> Data:
     """Returns a copy of a module's result, in which a password error has the advice that fits this cluster.
 
-    The module's own advice does not consider the cluster's CA. A restore keeps it, because the new one could mislead.
+    The module does not know whether the cluster's CA allows a password reset. A restore keeps the module's advice,
+    because advice on changing the password could mislead there.
     """
     error = result.get("error")
     if not isinstance(error, dict) or error["code"] not in PASSWORD_ERRORS or run.operation.restores:

@@ -86,13 +86,13 @@ def _group_caveats(group: DeletionData, groups: t.Sequence[DeletionData]) -> t.I
         return
     if group["pending"]["count"]:
         yield (
-            f"Marked for deletion, and waiting for finalizers: {describe_key_count(group['pending'])}. To rescue such objects, add "
-            "-e etcd_cluster_accept=keys_differ."
+            f"Marked for deletion, and waiting for finalizers: {describe_key_count(group['pending'])}. To rescue such "
+            "objects, add -e etcd_cluster_accept=keys_differ."
         )
     if group["newer"]["count"]:
         yield (
-            f'The last write to {describe_key_count(group["newer"])} came after "Stop at", and does not return. To find its entry, '
-            "select the key with --check."
+            f'The last write to {describe_key_count(group["newer"])} came after "Stop at", and does not return. '
+            "To find its entry, select the key with --check."
         )
     for number, earlier in enumerate(groups, 1):
         began_earlier = (earlier["until"] or 0) < group["until"]

@@ -100,13 +100,16 @@ def decide_disposal(
 
 
 def _promises_backup(run: Run) -> bool:
-    """Returns whether the run is expected to back up the cluster before it discards the data."""
+    """Returns whether the operation and etcd_cluster_backup_before_change call for a backup before data is lost."""
     # `recover` needs no backup, because it saves the survivor's data.
     return run.operation.backs_up_first and run.options["backup_before_change"]
 
 
 def _fate(run: Run, data: StoredData, all_discarded: DataByHost, live: LiveCluster | None) -> str:
-    """Returns what happens to one host's data, as a key of `_OUTCOMES`."""
+    """Returns whether one host's data is deleted or kept, as a constant such as REPLICA or SET_ASIDE.
+
+    `all_discarded` has the data of every host that loses its data. `live` is None without a cluster that has quorum.
+    """
     if run.operation.restores:
         return REPLACED
     if run.operation.removes_cluster:
@@ -117,7 +120,10 @@ def _fate(run: Run, data: StoredData, all_discarded: DataByHost, live: LiveClust
 
 
 def _fate_on_uninstall(run: Run, data: StoredData, all_discarded: DataByHost, live: LiveCluster | None) -> str:
-    """Returns whether `uninstall` sets a host's data aside, or deletes it with (BACKED_UP) or without a backup."""
+    """Returns what `uninstall` does with a host's data.
+
+    SET_ASIDE keeps it under another name, BACKED_UP deletes it after a backup, and WAIVED deletes it without one.
+    """
     if live:
         belongs_to_cluster = _is_replica(data, live)
     else:

@@ -61,7 +61,7 @@ def _has_same_input(run: Run, result: RestoreRecord | SavedReplay) -> bool:
 
 
 def _started_clusters(run: Run) -> set[str | None]:
-    """Returns the IDs of the clusters with a member that has been ready."""
+    """Returns the cluster IDs in the data of those members that have completed their first start."""
     started = [host for host in run.hosts if host["data_dir"]["state"] == DATA and not host["past"]["unfinished"]]
     return {host["data_dir"]["cluster_id"] for host in started}
 
@@ -103,6 +103,7 @@ def result_locations(run: Run, sha256: str) -> t.Iterator[tuple[str, str]]:
 
 
 def lost_result_refusal(cluster_id: str) -> Refusal:
+    """Returns the refusal for an interrupted point-in-time restore whose replayed snapshot is lost."""
     return Refusal(
         codes.SNAPSHOT_MISSING,
         f"the restore of the cluster {cluster_id} was interrupted, and no host has an intact copy of its snapshot",

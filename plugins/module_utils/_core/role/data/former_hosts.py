@@ -46,9 +46,10 @@ def member_to_remove(run: Run) -> MemberIdentity:
 
 
 def leaving_host(run: Run) -> str:
-    """Returns the inventory host of the member that is removed. Empty if the host is unreachable, unknown or stays.
+    """Returns the inventory host of the member that is removed.
 
-    A host outside the group is matched only by its name, so the caller must verify that it has the member.
+    The result is empty if the host is unreachable or unknown, or if `replace` rebuilds the member on it. A host outside
+    the group is matched only by its name, so the caller must verify that it has the member.
     """
     member = member_to_remove(run)
     if run.options["member"] in run.host_of:
@@ -154,6 +155,7 @@ def tls_files(run: Run, host: str, discovery: Discovery) -> tuple[list[str], lis
 
 
 def _uses_files_in(instance: InstanceData, directory: str) -> bool:
+    """Returns whether any *-file setting of an etcd instance points into the directory."""
     paths = (path for flag, path in instance["settings"].items() if flag.endswith("-file") and path)
     return any(is_within(normal_path(path), directory) for path in paths)
 
@@ -169,9 +171,10 @@ def plan_text(run: Run) -> str:
 
 
 def may_be_former(run: Run, refused: t.Container[str]) -> bool:
-    """Returns whether the `refused` hosts, which trust other CAs, may be removed members that return with old files.
+    """Returns whether hosts that trust other CAs may be removed members that return with outdated certificates.
 
-    At least half of the running members must trust this run's CAs, which may otherwise be the outdated ones.
+    `refused` has the member names of those hosts. At least half of the running members must trust this run's CAs,
+    because otherwise these CAs may be the outdated ones.
     """
     running = [host["name"] for host in run.hosts if host["running"] and host["data_dir"]["state"] == "data"]
     trusting = [

@@ -97,16 +97,17 @@ def planned_notes(run: Run) -> t.Iterator[str]:
     accepted = ",".join([*run.options["accept"], codes.KEYS_DIFFER])
     if keys.TERMINATING in planned:
         yield (
-            f"Kubernetes is still deleting {describe_key_count(planned[keys.TERMINATING])}. To keep such an object, add "
-            f"-e etcd_cluster_accept={accepted}."
+            f"Kubernetes is still deleting {describe_key_count(planned[keys.TERMINATING])}. To keep such an object, "
+            f"add -e etcd_cluster_accept={accepted}."
         )
     if keys.DIFFERENT in planned:
         yield (
-            f"The cluster keeps another value for {describe_key_count(planned[keys.DIFFERENT])}. Only if such a value is wrong, "
-            f"select its key and add -e etcd_cluster_accept={accepted} to overwrite it."
+            f"The cluster keeps another value for {describe_key_count(planned[keys.DIFFERENT])}. Only if such a value "
+            f"is wrong, select its key and add -e etcd_cluster_accept={accepted} to overwrite it."
         )
     if keys.LEASE_GONE in planned:
-        yield f"The lease is gone for {describe_key_count(planned[keys.LEASE_GONE])}. Its client must write such a key again."
+        without_lease = describe_key_count(planned[keys.LEASE_GONE])
+        yield f"The lease is gone for {without_lease}. Its client must write such a key again."
 
 
 def written_notes(run: Run) -> t.Iterator[str]:
@@ -115,20 +116,22 @@ def written_notes(run: Run) -> t.Iterator[str]:
     if keys.LEASE_GONE in written:
         yield f"Skipped {describe_key_count(written[keys.LEASE_GONE])}, whose lease has ended since the plan."
     if keys.CHANGED_SINCE_PLAN in written:
-        yield f"Skipped {describe_key_count(written[keys.CHANGED_SINCE_PLAN])}, which clients have written in the meantime."
+        skipped = describe_key_count(written[keys.CHANGED_SINCE_PLAN])
+        yield f"Skipped {skipped}, which clients have written in the meantime."
     if keys.CHANGED_AGAIN in written:
         yield (
-            f"After the restore, clients have changed or deleted {describe_key_count(written[keys.CHANGED_AGAIN])}. The same "
-            "command with --check shows the present state."
+            f"After the restore, clients have changed or deleted {describe_key_count(written[keys.CHANGED_AGAIN])}. "
+            "The same command with --check shows the present state."
         )
     if keys.GONE in written:
         yield (
-            f"Gone again after some seconds: {describe_key_count(written[keys.GONE], SHOWN_NAMES)}. Unless their clients consume "
-            "or replace such keys, stop what deletes them, and run this again."
+            f"Gone again after some seconds: {describe_key_count(written[keys.GONE], SHOWN_NAMES)}. Unless their "
+            "clients consume or replace such keys, stop what deletes them, and run this again."
         )
 
 
 def interruption_text(written: Outcomes) -> str:
+    """Returns the message for a key restore that has stopped partway, with the number of keys written so far."""
     count = sum(written[outcome]["count"] for outcome in (keys.CREATE, keys.OVERWRITE) if outcome in written)
     return f"The restore has stopped after writing at least {count_text(count)}. The same command writes the rest."
 
@@ -137,7 +140,8 @@ def size_failure(written: Outcomes) -> Failure | None:
     """Returns a failure if etcd has rejected restored keys as too large, and otherwise None."""
     if keys.TOO_LARGE not in written:
         return None
-    message = f"etcd has rejected {describe_key_count(written[keys.TOO_LARGE])} as too large. The other planned writes are done"
+    rejected = describe_key_count(written[keys.TOO_LARGE])
+    message = f"etcd has rejected {rejected} as too large. The other planned writes are done"
     return Failure(VERIFICATION_FAILED, message, "Raise max-request-bytes on the members, and run this again.")
 
 

@@ -22,7 +22,7 @@ _RESERVE_DIVISOR = 20
 
 
 def quota_of(run: Run) -> int:
-    """Returns the quota with which the host's member will start. It is negative if there is none."""
+    """Returns the backend quota, in bytes, with which the host's member will start. A negative quota is unlimited."""
     settings = run.desired["settings"]
     if run.desired["is_foreign"]:
         instance = run.options["instance"]
@@ -74,7 +74,7 @@ def may_exceed(run: Run, cluster_id: str) -> bool:
 
 
 def exceeded_text(run: Run) -> str:
-    """Returns the note for the plan and the summary of a restore that does not fit, or an empty string."""
+    """Returns a warning if the restored database fills a member's backend quota, or else an empty string."""
     if check_snapshot(run) is None:
         return ""
     return (

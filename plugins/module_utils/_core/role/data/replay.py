@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The input of a point-in-time restore, and what its plan says."""
+"""The choice of the WALs that a point-in-time restore replays on top of a backup, and their text in the plan."""
 
 from __future__ import annotations
 
@@ -27,11 +27,12 @@ def replay_origin(run: Run) -> ReplayOrigin:
 def wanted_backup(run: Run) -> Wanted:
     """Returns the details of the restored backup by which its increments are found in the WAL archive."""
     snapshot = run.snapshot["snapshot"]
+    taken_at = unix_time(snapshot["taken_at"]) if snapshot["taken_at"] else 0
     return Wanted(
         file_name=snapshot["path"].rpartition("/")[2],
         member_ids=[member["id"] for member in snapshot["members"] or ()],
         cluster_id=snapshot["cluster_id"] or "",
-        taken_at=unix_time(snapshot["taken_at"]) if snapshot["taken_at"] else 0,
+        taken_at=taken_at,
     )
 
 

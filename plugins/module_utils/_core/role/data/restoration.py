@@ -72,7 +72,10 @@ def comparison_text(run: Run, replaced: Column | None) -> str:
 
 
 def replaces_password(run: Run) -> bool | Refusal:
-    """Returns whether the restore replaces the snapshot's root password, or a refusal if it could not log in."""
+    """Returns whether a restore replaces the snapshot's root password with etcd_cluster_root_password.
+
+    Returns a refusal instead if the role would be unable to log in to the restored cluster.
+    """
     return restore_password.replaces_password(run.snapshot_contents["root_login"], is_reset_confirmed(run))
 
 

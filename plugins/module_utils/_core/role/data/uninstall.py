@@ -31,7 +31,7 @@ _BINARIES = ("etcd", "etcdctl", "etcdutl")
 
 
 def is_installed(run: Run) -> bool:
-    """Returns whether the role has deployed etcd on the host, even if it has not yet written the unit."""
+    """Returns whether the role has deployed etcd on the host, or has begun to do so without writing the unit yet."""
     return run.options["is_deployed"] or run.observed["host"]["past"]["unfinished"]
 
 

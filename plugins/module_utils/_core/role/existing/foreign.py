@@ -67,7 +67,7 @@ def foreign_state(options: Options, desired: Desired) -> Desired:
 
 
 def _data_paths(data_dir: str, wal_dir: str) -> list[str]:
-    """Returns the directories with a member's data, each after its staging directory. `wal_dir` may be empty."""
+    """Returns the directories with a member's data, each preceded by its *.new directory. `wal_dir` may be empty."""
     paths = [f"{data_dir}/member.new", f"{data_dir}/member"]
     if wal_dir:
         paths += [f"{wal_dir}.new", wal_dir]

@@ -58,7 +58,7 @@ def users_of(run: Run, binary: str) -> list[str]:
 
 
 def must_keep(run: Run, binary: str) -> bool:
-    """Returns whether removing the binary, or the package that has it, would affect another instance."""
+    """Returns whether removing an etcd binary, or its package, would affect another etcd instance on the host."""
     is_packaged = normal_path(binary) == PACKAGED_BINARY or run.options["install_from"] == "package"
     if users_of(run, binary):
         return True
@@ -86,7 +86,8 @@ def neighbor_notes(run: Run) -> t.Iterator[str]:
             verb = "is" if starts_again else "is not"
             yield f"~ {describe_instance(neighbor)} stops with the host, and {verb} started again"
         elif not neighbor["running"] and _started_with(run, neighbor):
-            yield f"~ {describe_instance(neighbor)} is stopped, and starts with {', '.join(_started_with(run, neighbor))}"
+            triggers = ", ".join(_started_with(run, neighbor))
+            yield f"~ {describe_instance(neighbor)} is stopped, and starts with {triggers}"
 
 
 def _started_with(run: Run, neighbor: InstanceData) -> list[str]:
@@ -174,6 +175,7 @@ def _check_reboot_keeps_quorum(run: Run) -> t.Iterator[Refusal]:
             stopped = ", ".join(host for host, is_running in running.items() if not is_running)
             yield Refusal(
                 _CODE,
-                f"{describe_instance(local)} is stopped on {stopped}, so its cluster would lose quorum while {run.host} reboots",
+                f"{describe_instance(local)} is stopped on {stopped}, so its cluster would lose quorum while "
+                f"{run.host} reboots",
                 advise("Start it there first, or use {}.", terms.accept(_CODE)),
             )

@@ -120,11 +120,10 @@ def _check_selection(options: Options, instances: t.Sequence[InstanceData]) -> R
         if instance["distribution"] and not operation.on_distribution:
             return _refuse_distribution(instance, operation)
         names = ", ".join(f"etcd_cluster_{name}" for name in sorted(variables))
-        subject = (
-            describe_instance(selected)
-            if selected
-            else f"the unit {options.get('service')} ({options.get('data_dir')})"
-        )
+        if selected:
+            subject = describe_instance(selected)
+        else:
+            subject = f"the unit {options.get('service')} ({options.get('data_dir')})"
         code = codes.DATA_DIR_CHANGED if operation.removes_cluster and instance["managed"] else codes.MANAGED_ELSEWHERE
         message = f"the run is about {subject}, but {names} would lead it to {describe_instance(instance)}"
         return Refusal(code, message, _selection_advice(options, instances, instance))
@@ -271,7 +270,7 @@ def _check_operation(instance: InstanceData, operation: Operation) -> Refusal | 
 
 
 def is_operable(instance: InstanceData) -> bool:
-    """Returns whether the playbooks would start this member of another tool."""
+    """Returns whether the playbooks can safely start a member that another tool manages."""
     return not (instance["distribution"] or any(_start_problems(instance)))
 
 

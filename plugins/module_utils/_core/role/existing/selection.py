@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Selects the discovered instance that a run is about, and derives the role's variables from it."""
+"""Selects the cluster's member among the etcd instances on a host, and derives the role's variables from it."""
 
 from __future__ import annotations
 
@@ -100,7 +100,10 @@ def stays_foreign(instance: InstanceData, entry_point: str) -> bool:
 
 
 def _is_default_on_replacement_host(instance: InstanceData, entry_point: str) -> bool:
-    """Returns whether the run is `replace` and this etcd is just a package's default member, as a new host may have."""
+    """Returns whether the playbook is `replace`, and this etcd is only the default member of an OS package.
+
+    The host that takes a member's place may have such an etcd, which does not belong to the cluster.
+    """
     return OPERATIONS[entry_point].replaces_member and not instance["managed"] and is_unconfigured(instance)
 
 
@@ -134,6 +137,7 @@ def host_facts(discovery: Discovery, service: str, instance: InstanceData) -> Ho
 
 
 def is_unit(instance: InstanceData, service: str) -> bool:
+    """Returns whether an etcd instance runs as the systemd unit named `service`."""
     return instance["supervisor"] == {"kind": SYSTEMD, "name": service}
 
 
@@ -267,9 +271,10 @@ def image_dir(image: str) -> str:
 
 
 def reclaim_unit(discovery: Discovery, options: Variables, entry_point: str) -> tuple[Discovery, list[str]]:
-    """Returns the discovery result with an overwritten unit of the role marked as the role's again, and any warning.
+    """Lets `adopt` take back a unit of the role that the previous tool has overwritten.
 
-    This applies only to `adopt`: a member whose unit the previous tool has overwritten is the role's until it restarts.
+    The member remains the role's until it restarts. Returns the discovery result, with such a member marked as managed
+    by the role, and a list of warnings. For any other playbook, the discovery result is unchanged.
     """
     if not OPERATIONS[entry_point].takes_over:
         return discovery, []
@@ -296,8 +301,10 @@ def _is_overwritten(instance: InstanceData, options: Variables) -> bool:
 
 
 def _overwritten_warning(instance: InstanceData) -> str:
+    """Returns the warning that another tool has overwritten the role's unit, with the settings that are discarded."""
     pending = ", ".join(changed_settings(instance["settings"], instance["next_settings"] or instance["settings"]))
     discarded = ""
     if pending:
         discarded = f" Its values for {pending} are not applied; the inventory decides."
-    return f"Another tool has overwritten {describe_instance(instance)}. The role's unit replaces that file again.{discarded}"
+    unit = describe_instance(instance)
+    return f"Another tool has overwritten {unit}. The role's unit replaces that file again.{discarded}"

@@ -82,6 +82,7 @@ def _refuse_failures(
 
 
 def _start_refusal(findings: t.Sequence[Finding]) -> Refusal:
+    """Returns one refusal that combines these findings on why etcd may be unable to start."""
     causes = " ".join(finding.message for finding in findings).rstrip(".")
     steps = join_advice(" ", [*(finding.next_step for finding in findings), "Then run this again."])
     return Refusal(findings[0].code, f"etcd may be unable to start. {causes}", steps)

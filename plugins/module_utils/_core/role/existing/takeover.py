@@ -46,6 +46,7 @@ _HARMLESS = re.compile(
 )
 # systemd joins these allow lists with those of the role's sandbox.
 _ALLOW_LISTS = ("RestrictAddressFamilies", "SystemCallArchitectures", "SystemCallFilter")
+# The values of a unit's directives, by section and key.
 _Values = t.Dict[t.Tuple[str, str], t.List[str]]
 
 

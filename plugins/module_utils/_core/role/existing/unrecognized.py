@@ -24,7 +24,7 @@ def check_understood(options: Options, unknown: t.Iterable[InstanceData]) -> Ref
     if operation.only_reads and not managed_jobs(options, operation, is_foreign=True):
         return None
     for instance in _possible_targets(options, unknown):
-        return Refusal(codes.NOT_UNDERSTOOD, _cause(instance), _next_step(instance, options))
+        return Refusal(codes.NOT_UNDERSTOOD, _unknown_settings_text(instance), _next_step(instance, options))
     return None
 
 
@@ -32,7 +32,7 @@ def unknown_warnings(options: Options, unknown: t.Iterable[InstanceData]) -> lis
     """Returns a warning for each etcd with unknown settings that may be the target of a run that only reads."""
     warnings = []
     for instance in _possible_targets(options, unknown):
-        cause = _cause(instance)
+        cause = _unknown_settings_text(instance)
         warnings.append(f"{cause[0].upper()}{cause[1:]}. {_next_step(instance, options)}")
     return warnings
 
@@ -68,7 +68,7 @@ def _missing_variables(instance: InstanceData, options: Options) -> list[str]:
     return [f"etcd_cluster_{name}" for name in needed if name not in options["explicit"]]
 
 
-def _cause(instance: InstanceData) -> str:
+def _unknown_settings_text(instance: InstanceData) -> str:
     return f"cannot determine the etcd settings of {describe_instance(instance)}: {instance['problem']}"
 
 

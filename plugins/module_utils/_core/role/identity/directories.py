@@ -70,12 +70,18 @@ def _uses_deployed_name(options: Options) -> bool:
 
 
 def depends_on_other_hosts(options: Options) -> bool:
-    """Returns whether the host is unreachable, or lacks the unit from which this run takes the cluster name."""
+    """Returns whether this host alone cannot tell the cluster's CA and backup directories.
+
+    That is so if it is unreachable, or lacks the systemd unit from which this run takes the cluster name.
+    """
     return not options["system"] or (_uses_deployed_name(options) and not options["unit_name"])
 
 
 def directory_name(options: Options) -> str:
-    """Returns the cluster name for the default CA and backup directories: the inventory's, or else the deployed one."""
+    """Returns the cluster name that goes into the paths of the default CA and backup directories.
+
+    If etcd_cluster_name is unset and the playbook does not require it, the name in the host's unit is preferred.
+    """
     if not _uses_deployed_name(options):
         return options["name"]
     # The name becomes a part of a path on the controller.
@@ -89,7 +95,10 @@ class Directories:
     """The selection of a cluster's CA and backup directories on the controller. Every host gets the same result."""
 
     def __init__(self, options: Options, group: t.Iterable[Options]) -> None:
-        """Combines the surveys of the best-informed hosts. `options` is this host's, and `group` has those of all."""
+        """Combines what the hosts know about the directories, preferring reachable hosts that know the cluster name.
+
+        `options` has the role's options for this host, and `group` has them for every host.
+        """
         hosts = [*group, options]
         # An unreachable host has no system facts, and a new one may lack the other cluster.
         surveyed = [host for host in hosts if host.get("survey")]
@@ -188,8 +197,8 @@ class Directories:
             if path == self.backup_directory():
                 continue
             yield (
-                f"New backups of this cluster go to {self.backup_directory()}. Its earlier ones in {path} are no longer pruned; "
-                "move or delete them."
+                f"New backups of this cluster go to {self.backup_directory()}. Its earlier ones in {path} are no "
+                "longer pruned; move or delete them."
             )
 
 
@@ -212,9 +221,10 @@ def check_ca_directory(options: Options, group: t.Iterable[Options]) -> Refusal 
         return []
     directories = Directories(options, group)
     if len(directories.ca_directories()) > 1:
+        choices = " or ".join(directories.ca_directories())
         return Refusal(
             codes.AMBIGUOUS_IDENTITY,
-            f"the hosts do not show which CA directory belongs to this cluster: {' or '.join(directories.ca_directories())}",
+            f"the hosts do not show which CA directory belongs to this cluster: {choices}",
             "Set etcd_cluster_ca_dir to the right one. The role creates new CAs in one that does not exist.",
         )
     return list(directories.ca_warnings())

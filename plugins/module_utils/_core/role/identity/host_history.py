@@ -113,6 +113,7 @@ def _inherited_record(run: Run) -> HistoryRecord:
 
 
 def _ca_history(record: HistoryRecord) -> CaHistory:
+    """Returns the trusted, incoming and retired CAs in a host's history record."""
     return CaHistory(*map(frozenset, (record["trusted_cas"], record["incoming_cas"], record["retired_cas"])))
 
 
@@ -175,11 +176,10 @@ def due_record(run: Run, cluster_id: str | None, read: Reader) -> HistoryRecord 
     cas = _ca_history(_valid_record(run))
     if run.desired["manages_tls"] and run.desired["manages_certificates"]:
         directory = read_directory(run.ca["certificates"], read)
-        cas = (
-            _ca_history(_inherited_record(run))
-            if keeps_installed_cas(run)
-            else next_history(directory, host_cas(run, read))
-        )
+        if keeps_installed_cas(run):
+            cas = _ca_history(_inherited_record(run))
+        else:
+            cas = next_history(directory, host_cas(run, read))
     record = HistoryRecord(
         name=run.options["name"],
         cluster_id=cluster_id,
@@ -207,7 +207,7 @@ def final_record(run: Run, read: Reader) -> HistoryRecord | None:
 
 
 def past_ids(run: Run) -> t.Iterator[str]:
-    """Yields the IDs that the cluster has or had."""
+    """Yields the current and former cluster IDs that the hosts know, including duplicates and empty strings."""
     for host in _hosts_of_cluster(run):
         observed = evidence_of(host)
         record = _inherited_record(host)

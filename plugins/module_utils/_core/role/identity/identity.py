@@ -32,7 +32,10 @@ Response = t.Mapping[str, t.Any]
 
 
 class Problem(t.NamedTuple):
-    """A refusal, with the guard that has raised it. An operation that is exempt from the guard only gets a warning."""
+    """A sign that the hosts have the wrong cluster: a refusal, and the category of safety check (`guard`) behind it.
+
+    An operation that is exempt from that category only gets a warning.
+    """
 
     guard: Guard
     refusal: Refusal
@@ -104,7 +107,7 @@ def lacks_variables(run: Run) -> bool:
 
 
 def _may_wipe(run: Run, hosts: t.Iterable[str]) -> bool:
-    """Returns whether the user has agreed that these hosts lose their data and join as new members."""
+    """Returns whether etcd is stopped on these hosts, and the user lets them lose their data and join anew."""
     rebuilt = None
     if run.operation.replaces_member:
         rebuilt = run.host_of.get(run.options["member"])

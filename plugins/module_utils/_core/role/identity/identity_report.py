@@ -27,7 +27,7 @@ def context_of(run: Run) -> str:
     return PLAYBOOK
 
 
-def _finding(refusal: Refusal) -> Finding:
+def _refusal_as_finding(refusal: Refusal) -> Finding:
     if refusal.code == codes.SPLIT_BRAIN:
         return split_concern(refusal)
     return Finding(refusal.code, f"{refusal.code}: {refusal.message}.", refusal.next_step)
@@ -45,7 +45,7 @@ def clusters_text(run: Run) -> str:
         if refusal.code == codes.CLUSTER_ID_MISMATCH:
             # The lines above already list the clusters.
             refusal = refusal._replace(message="they share no writes")
-        finding = _finding(refusal)
+        finding = _refusal_as_finding(refusal)
         lines += textwrap.wrap(
             f"! {finding.text(context_of(run))}", _COLUMNS, subsequent_indent="  ", break_on_hyphens=False
         )
@@ -57,4 +57,6 @@ def identity_findings(run: Run, response: Response) -> list[Finding]:
     problems = (*host_problems(run), *response_problems(run, response))
     # A rejected query is reported separately.
     refusals = (problem.refusal for problem in problems if problem.guard not in (Guard.DEFAULT_NAME, Guard.LOGIN))
-    return [_finding(refusal) for refusal in refusals if not refusal.is_accepted(run.options.get("accept", ()))]
+    return [
+        _refusal_as_finding(refusal) for refusal in refusals if not refusal.is_accepted(run.options.get("accept", ()))
+    ]

@@ -100,7 +100,7 @@ def address_warnings(options: Options) -> t.Iterator[str]:
 
 
 def needs_address(run: Run) -> bool:
-    """Returns whether this host must select its address before the plan."""
+    """Returns whether a new member's guessed address must be verified or selected again before the run plans."""
     options = run.options
     if not _has_unsettled_address(options, run.observed) or options["addressing"]["selected"]:
         return False
@@ -202,6 +202,7 @@ def selected_address(run: Run, resolved: t.Mapping[str, t.Sequence[str]]) -> str
 
 
 def _endpoint_ips(options: Options) -> list[str]:
+    """Returns the routable IP addresses in etcd_cluster_endpoints."""
     urls = (url if "://" in url else f"https://{url}" for url in options["endpoints"])
     return list(filter(is_routable, hosts_in(",".join(urls))))
 

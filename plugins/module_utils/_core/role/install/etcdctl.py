@@ -49,7 +49,10 @@ _LOGIN = 'has --user "$@" || [ -n "$ETCDCTL_USER" ] || set -- --user=root "$@"\n
 
 
 def script_path(run: Run) -> str:
-    """Returns the path of the etcdctl wrapper script. Empty for another tool's member, or without a place for it."""
+    """Returns the path of the etcdctl wrapper script.
+
+    It is empty if another tool manages the member, or if the host has no place for the script.
+    """
     if run.desired["is_foreign"]:
         return ""
     return run.options["scripts"].get(run.options["service"], "")
@@ -79,6 +82,7 @@ def script_text(run: Run) -> str:
 
 
 def lacks_script(run: Run) -> bool:
+    """Returns whether the host could have the etcdctl wrapper script, but does not."""
     return bool(script_path(run)) and run.observed["files"][script_path(run)] is None
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files that a change stages on a host."""
+"""The configuration files, certificates and directories that the role inspects, writes and deletes on a host."""
 
 from __future__ import annotations
 
@@ -56,7 +56,10 @@ def _next_trust_mark(run: Run) -> dict[str, str]:
 
 
 def auxiliary_files(run: Run) -> list[str]:
-    """Returns the role's files that the member does not depend on. Even the playbooks for an outage may update them."""
+    """Returns the paths of the timer jobs' files, the backup encryption marker and the etcdctl wrapper script.
+
+    The member does not depend on these files, so even the playbooks for an outage may update them.
+    """
     paths = []
     for job in run.desired["jobs"].values():
         paths += job_files(job)
@@ -157,6 +160,7 @@ def _access_change(run: Run, file: FileData, default_mode: str) -> list[str]:
 
 
 def _desired_access(file: FileData, default_mode: str) -> str:
+    """Returns the owner, group and mode that a file should have, such as "root:etcd 0640"."""
     return f"{file.get('owner', 'root')}:{file.get('group', 'root')} {file.get('mode', default_mode)}"
 
 

@@ -36,7 +36,7 @@ def left_to_flush(run: Run) -> dict[str, list[str]]:
         paths += _PACKAGE_HOLDS
     # The unit deletes these when the member is ready.
     paths += [desired["first_start_file"], desired["unfinished_file"]]
-    # Any other run spares the data disk.
+    # This file is on the data disk, which only a restore flushes.
     if run.operation.restores:
         paths.append(desired["snapshot_copy"])
     paths.append(STATE_DIR)

@@ -171,7 +171,10 @@ def check_source(run: Run) -> t.Iterator[Refusal]:
 
 
 def version_difference(run: Run) -> t.Iterator[str]:
-    """Yields a note if members differ from etcd_cluster_version, which only `upgrade` and `downgrade` correct."""
+    """Yields a note if members run another etcd version than etcd_cluster_version.
+
+    Only `upgrade` and `downgrade` replace an installed binary.
+    """
     wanted = run.options.get("version")
     mismatches = [
         f"{host['name']} has {host['release']}"

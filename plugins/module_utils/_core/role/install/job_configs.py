@@ -60,7 +60,7 @@ def _archive_config(run: Run) -> Data:
 
 
 def _root_job_config(run: Run) -> Data:
-    """Returns the settings that the jobs that run as root share: the connection to etcd, the member and its unit."""
+    """Returns the settings common to all timer jobs that run as root: the etcd connection, the member and its unit."""
     connection = {**stored_connection(run, run.host), **installed_credentials(run)}
     return {"connection": connection, "member": run.member_name, "service": run.options["service"]}
 

@@ -138,7 +138,7 @@ def jobs_in_scope(run: Run) -> list[JobData]:
 
 
 def is_applied(run: Run, name: str) -> bool:
-    """Returns whether the run installs, updates or removes this job according to its variables."""
+    """Returns whether the run installs, updates or removes the timer job `name` according to the inventory."""
     return name in run.desired["managed_jobs"] and (run.operation.deploys or run.desired["is_foreign"])
 
 
@@ -163,10 +163,12 @@ def job_files(job: JobData) -> list[str]:
 
 
 def is_missing(run: Run, job: JobData) -> bool:
+    """Returns whether the host lacks a job's timer or any of its files."""
     return not (timer_of(run, job) and all(run.observed["files"][path] for path in job_files(job)))
 
 
 def has_current_files(run: Run, job: JobData) -> bool:
+    """Returns whether a job's unit, timer and configuration file on the host have the desired contents."""
     texts = {file["path"]: file["content"] for file in public_files(run, job) if "content" in file}
     texts[job["config_file"]] = config_text(run, job)
     return all(run.observed["files"][path] == _checksum(text) for path, text in texts.items())
@@ -194,7 +196,7 @@ def _is_current(run: Run, job: JobData) -> bool:
 
 
 def to_correct(run: Run) -> list[tuple[JobData, Timer]]:
-    """Returns each job, with its timer, that an earlier release has installed so that the timer also starts etcd.
+    """Returns (job, timer) for each timer that wrongly starts etcd, as those of earlier releases do.
 
     The correction needs none of the job's variables.
     """
@@ -231,7 +233,10 @@ def password_edits(run: Run) -> list[Data]:
 
 
 def _config_edit(job: JobData, name: str, value: str) -> Data:
-    """Returns the options of ansible.builtin.replace that set a string in a job's configuration, unless it is empty."""
+    """Returns the options of ansible.builtin.replace that change a string setting in a job's configuration file.
+
+    A setting that is missing or empty in the file stays that way.
+    """
     replacement = json.dumps(value).replace("\\", "\\\\")
     return {"path": job["config_file"], "regexp": f'(?<="{name}": )".+"', "replace": replacement}
 

@@ -97,7 +97,8 @@ def extended_history(run: Run) -> HistoryData:
         if due_script(host_run):
             action = "install_script" if lacks_script(host_run) else "script"
             entries.append([action, host_run.member_name])
-    return {"applied": applied_changes(run) + entries, "reported": run.history["reported"] if run.history else {}}
+    reported = run.history["reported"] if run.history else {}
+    return {"applied": applied_changes(run) + entries, "reported": reported}
 
 
 def history_after_summary(run: Run) -> HistoryData:

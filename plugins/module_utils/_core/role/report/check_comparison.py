@@ -44,7 +44,10 @@ TLS_FLAGS = (*_URL_FLAGS, *_CA_FLAGS)
 
 
 def has_member(run: Run) -> bool:
-    """Returns whether the host was inspected and has a member's data. The diagnosis reports any other host."""
+    """Returns whether the host was inspected and has a member's data, so that it can be compared with the inventory.
+
+    The diagnosis reports any other host.
+    """
     return bool(run.maybe_observed) and run.observed["host"]["data_dir"]["state"] == DATA
 
 
@@ -88,7 +91,10 @@ def with_inspection(run: Run, observed: Observed, given_bundles: t.Sequence[str]
 
 
 def missing_protections(run: Run) -> list[DifferenceData]:
-    """Returns the differences for missing TLS and timer jobs, which need neither other hosts nor valid variables."""
+    """Returns a difference for each TLS setting and timer job that the inventory asks for and the host lacks.
+
+    Unlike the full comparison, this works with unreachable hosts in the group and with invalid variables.
+    """
     wanted = (job for job in jobs.jobs_in_scope(run) if job["calendar"])
     return [*_plaintext_differences(run), *(job_difference(run, job) for job in wanted if jobs.is_missing(run, job))]
 

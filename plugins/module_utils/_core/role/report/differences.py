@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The differences from the inventory other than the members' moves, such as files, timers and etcd users.
+"""The differences from the inventory in files, timers, etcd users and the like, but not in the members themselves.
 
 `deploy` corrects them, `plan` lists them, and `check` reports them.
 """
@@ -119,7 +119,10 @@ def job_difference(run: Run, job: JobData) -> DifferenceData:
 
 
 def outdated_jobs(run: Run, differences: t.Iterable[DifferenceData]) -> list[JobData]:
-    """Returns the installed jobs that differ from the inventory, and so may have another root password."""
+    """Returns the installed timer jobs that differ from the inventory, and so may store an outdated root password.
+
+    The list is empty if the inventory has no root password.
+    """
     names = {entry["subject"] for entry in differences if entry["kind"] == OTHER}
     return [job for job in jobs.installed_jobs(run) if job["name"] in names and job["calendar"] and run.root_password]
 
@@ -176,7 +179,7 @@ def client_differences(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
 
 
 def differences_on_hosts(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
-    """Yields (host, difference) for everything that the host checks and the firewall check before the plan found."""
+    """Yields (host, difference) for each difference from the inventory, including closed ports, found on the hosts."""
     for host_run in run.everywhere:
         differences = list(host_run.checked["differences"])
         if opens_firewall(host_run) and host_run.firewall:
@@ -186,7 +189,10 @@ def differences_on_hosts(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
 
 
 def closing_text(run: Run, changes: t.Sequence[str], unknown: t.Sequence[str]) -> str:
-    """Returns the last output of the `plan` playbook: the `changes` besides the members', and what was not compared."""
+    """Returns the text with which the `plan` playbook ends.
+
+    `changes` has the lines on changes other than those to members. `unknown` has those on what could not be compared.
+    """
     sections = {"Other changes:": changes, "Not compared:": unknown}
     parts = ["\n    ".join([title, *lines]) + "\n" for title, lines in sections.items() if lines]
     # A plan with moves or renewals has already been shown as a diff.
@@ -207,4 +213,10 @@ def difference_lines(differences: t.Iterable[tuple[str, DifferenceData]]) -> lis
         hosts = hosts_by_change.setdefault(entry["change"], [])
         if host and entry["kind"] != CA:
             hosts.append(host)
-    return [f"{change}  ({', '.join(hosts)})" if hosts else change for change, hosts in hosts_by_change.items()]
+    lines = []
+    for change, hosts in hosts_by_change.items():
+        if hosts:
+            lines.append(f"{change}  ({', '.join(hosts)})")
+        else:
+            lines.append(change)
+    return lines

@@ -79,7 +79,10 @@ def plaintext_findings(run: Run) -> list[Finding]:
 
 
 def _comparisons(run: Run) -> dict[str, Comparison]:
-    """Returns each host's comparison with the inventory. The key "" has that of authentication and etcd users."""
+    """Returns the results of comparing the cluster with the inventory, by host.
+
+    The result for authentication and etcd users, which concerns no single host, has an empty string as its key.
+    """
     comparisons = {host_run.host: host_run.compared for host_run in run.everywhere}
     comparisons[""] = run.compared_access
     return {host: comparison for host, comparison in comparisons.items() if comparison}
@@ -220,6 +223,7 @@ def _schedule_findings(run: Run) -> t.Iterator[Finding]:
 
 
 def _plain_upload_findings(run: Run) -> t.Iterator[Finding]:
+    """Yields a finding if scheduled backups should be encrypted, but are copied off-site as plaintext."""
     members = [member for member in run.everywhere if encryption.uploads_plaintext(member)]
     if not members:
         return
@@ -228,7 +232,8 @@ def _plain_upload_findings(run: Run) -> t.Iterator[Finding]:
     step = repair_step(run, BACKUP) + " Then delete the plain off-site copies."
     if not members[0].desired["jobs"][BACKUP]["calendar"]:
         step = in_order("Set etcd_cluster_backup_schedule and the off-site command.", step)
-    yield Finding("offsite_unencrypted", message, step, members[0].member_name if len(members) == 1 else "")
+    member_name = members[0].member_name if len(members) == 1 else ""
+    yield Finding("offsite_unencrypted", message, step, member_name)
 
 
 def _job_login_findings(run: Run) -> t.Iterator[Finding]:

@@ -107,7 +107,7 @@ def _as_list(value: object) -> list[str]:
 def build_observation(
     run: Run, cluster: Result, inspected: t.Mapping[str, Observed], identity: t.Sequence[Finding] = ()
 ) -> Observation:
-    """Returns the input of a diagnosis, in which each host is a member's, blank, unreachable, failed or skipped.
+    """Returns the input of a diagnosis: the cluster's state, and what is known about each host of the group.
 
     `cluster` is the result of the cluster query. `inspected` has the results of the reachable hosts. `identity` has the
     findings on whether the hosts belong to the expected cluster.

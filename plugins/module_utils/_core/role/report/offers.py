@@ -77,7 +77,7 @@ def objection_to(run: Run, observation: Observation, offer: Offer, planners: Pla
 
 
 def _preflight_refusals(run: Run, observation: Observation, offer: Offer) -> list[Refusal]:
-    """Returns the refusals that a suggested playbook would raise before it plans, and that no member's repair ends."""
+    """Returns the refusals that a suggested playbook would raise before it plans, even with all members repaired."""
     operation = next(operation for operation in OPERATIONS.values() if operation.playbook == offer.playbook)
     accepted = run.options.get("accept", ())
     refusals = [

@@ -44,10 +44,12 @@ Notes = t.Iterator[t.Tuple[str, str]]
 
 
 def _change(text: str) -> tuple[str, str]:
+    """Returns a note for the summary's list of changes."""
     return CHANGE, text
 
 
 def _next_step(text: str) -> tuple[str, str]:
+    """Returns a note for the summary's list of next steps."""
     return NEXT_STEP, text
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The findings that a run is about to resolve. It does not report them, because their next steps would be wrong."""
+"""Filters out the health findings that a run is about to resolve, because their advice would be wrong."""
 
 from __future__ import annotations
 

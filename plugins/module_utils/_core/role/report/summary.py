@@ -99,15 +99,19 @@ def summary(run: Run, state: Membership | None, exists: Exists) -> SummaryData:
         return {**uninstall_sections, "next_steps": preview_notes(run)}
     playbook_notes = list(summary_notes(run))
     members = state.get("members", []) if state else []
+    quorum = state.get("quorum") if state else None
+    backup_reminders = []
+    if not (run.operation.removes_cluster or run.operation.copies_keys):
+        backup_reminders = list(_backup_reminders(run, exists))
     return {
         "name": run.options.get("name", ""),
         "playbook": run.operation.playbook,
         "changes": [*change_sentences(run), *(text for kind, text in playbook_notes if kind == CHANGE)],
-        "quorum": state.get("quorum") if state else None,
+        "quorum": quorum,
         "unhealthy": [label(member) for member in members if not member["healthy"]],
         "endpoints": voter_endpoints(run, members),
         "etcdctl": _etcdctl_examples(run),
-        "back_up": [] if uninstall_sections or run.operation.copies_keys else list(_backup_reminders(run, exists)),
+        "back_up": backup_reminders,
         **uninstall_sections,
         "next_steps": [text for kind, text in playbook_notes if kind == NEXT_STEP],
     }
@@ -121,11 +125,12 @@ def summary_text(data: SummaryData) -> str:
         "Next": data["next_steps"],
     }
     if "changes" not in data:
+        # A preview, such as check mode.
         return "\n".join(labeled_lines(closing_sections))
     if "remains" in data:
-        return "\n".join(
-            labeled_lines({"Changes": data["changes"] or ["The cluster is not installed."], **closing_sections})
-        )
+        # After `uninstall`, there is no cluster to describe.
+        removals = data["changes"] or ["The cluster is not installed."]
+        return "\n".join(labeled_lines({"Changes": removals, **closing_sections}))
     quorum = data["quorum"]
     if quorum:
         health = [str(Quorum(quorum["voters"], quorum["healthy"], quorum["fault_tolerance"]))]

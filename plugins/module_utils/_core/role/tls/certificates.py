@@ -96,7 +96,10 @@ def _desired_key_type(run: Run) -> str:
 
 
 def _outgoing_key_type(run: Run) -> str:
-    """Returns the key type that the running member's cipher suites require. Empty unless they are about to change."""
+    """Returns the key type that the running member's cipher suites require, if the run changes those suites.
+
+    Otherwise, or if they require no particular type, returns an empty string.
+    """
     return required_key_type(run.observed["host"]["changes"].get("cipher-suites", [""])[0] or "")
 
 

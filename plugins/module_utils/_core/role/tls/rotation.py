@@ -25,7 +25,10 @@ def _only_clients_remain(run: Run) -> bool:
 
 
 class Stages(t.NamedTuple):
-    """The stages of a certificate rotation, in order. Members and clients complete each before the next begins."""
+    """A flag for each stage of a certificate rotation, which is true if this run performs the stage.
+
+    The stages run in the order of the fields. Members and clients complete each one before the next begins.
+    """
 
     create_ca: bool = False
     roll_out: bool = False

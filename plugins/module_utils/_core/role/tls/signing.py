@@ -81,7 +81,8 @@ def _missing_key_advice(run: Run) -> Text:
     """Returns advice on how to find the CA keys, and on what to do if they are lost."""
     state = keyless_state(run)
     problems = run.ca["problems"] if run.ca["exists"] else []
-    locate = " ".join([*problems, how_to_locate(state.found_in if state else "")])
+    found_in = state.found_in if state else ""
+    locate = " ".join([*problems, how_to_locate(found_in)])
     if state and state.unsigned and (run.operation.restores or len(state.vacant) == len(run.hosts)):
         # A rotation needs a cluster.
         return (
@@ -110,6 +111,7 @@ def signing_refusal(run: Run, subject: str) -> Refusal:
 
 
 def signing_note(run: Run) -> str:
+    """Returns the note that the run continues without the CA keys, with advice on finding or replacing them."""
     advice = wording(_missing_key_advice(run), PLAYBOOK)
     return f"This run signs nothing and changes no CAs, because {_missing_key_text(run)}. {advice}"
 
@@ -137,6 +139,7 @@ def check_signing(run: Run, state: KeylessState) -> t.Iterator[Refusal]:
 
 
 def _outage_refusal(state: KeylessState) -> Refusal:
+    """Returns the refusal to replace lost CAs if that needs all members to restart at the same time."""
     names = ", ".join(state.cut_off)
     return Refusal(
         codes.WOULD_STOP_WRITES,
