@@ -184,3 +184,14 @@ def test_a_process_on_a_shared_host_is_judged_as_its_own_client(first, second, c
     run = with_clients("check", first, CURRENT, second)
     run.variables["groups"]["pg"] = ["cp1"]
     assert len(client_checks.client_findings(run.context())) == count
+
+
+def test_an_upgrade_that_closes_no_url_needs_no_consent():
+    run = closing_http(entry_point="upgrade", upgrade_to="3.7.3", hosts=[])
+    assert codes(client_checks.check_client_urls_stay_open(run.context())) == []
+
+
+def test_a_restart_is_not_advised_while_the_files_are_outdated():
+    run = with_clients("check", running(HTTP, changed_paths=["/k/client.env"]))
+    (finding,) = client_checks.client_findings(run.context())
+    assert "/k/client.env" in finding.message

@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.rotatio
 )
 
 from tests.support.accepted_codes import all_codes_but
+from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, ROLE, Run, member, move
 
@@ -250,3 +251,22 @@ def test_the_restarts_before_the_plan_are_named():
     run.certificates.update(unusable=["n1", "n2"], restart_together=["n2"])
     lines = replacement_text(run.context()).splitlines()[1:]
     assert [(line.split()[1], "restart" in line) for line in lines] == [("n1", False), ("n2", True)]
+
+
+def test_a_limit_leaves_the_clients_alone():
+    assert clients.managed_clients(with_clients().limit("h1").context()) == []
+
+
+@pytest.mark.parametrize(("state", "needs_deploy"), [(DUE, False), (OLD_BUNDLE, True), (CURRENT, False)])
+def test_deploy_repairs_a_handshake_with_a_given_certificate_only_if_files_are_outdated(state, needs_deploy):
+    run = with_clients("check", {**state, "tls_problem": "rejected"}, certificates="given")
+    finding = client_checks.client_findings(run.context(status=run.plan))[-1]
+    assert finding.code == "client_access_missing"
+    assert ("quorum.etcd.deploy" in playbook_step(finding)) is needs_deploy
+    assert ("client.crt" in playbook_step(finding)) is not needs_deploy
+
+
+def test_the_user_must_give_new_endpoints_only_to_unmanaged_clients():
+    context = with_clients().context(history={"applied": [["promote", "n3"]], "reported": {}})
+    (step,) = summary(context, None, bool)["next_steps"]
+    assert "etcd_cluster_clients" in step

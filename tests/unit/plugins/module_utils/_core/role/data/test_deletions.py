@@ -115,3 +115,9 @@ def test_hidden_groups_are_counted_and_get_a_command_that_only_lists(selection, 
     text = deletions_text(state(restore_keys=selection), found(DELETION, hidden=hidden))
     assert "417" in text
     assert [shlex.split(command)[-3:] for command in commands_in(text)[1:]] == endings
+
+
+@pytest.mark.parametrize("has_more", [False, True])
+def test_an_incomplete_list_of_hidden_patterns_is_marked(has_more):
+    hidden = {"group_count": 2, "key_count": 2, "patterns": ["/a/*"], "has_more_patterns": has_more}
+    assert ("elsewhere" in deletions_text(state(), found(DELETION, hidden=hidden))) is has_more

@@ -197,3 +197,13 @@ def test_the_revision_exceeds_every_known_one(found, live, expected):
 def test_the_controller_keeps_the_revision_only_in_a_backup_directory():
     files = [revision.controller_file(Run("restore", backup_dir=path).context()) for path in ("", "/b")]
     assert files == ["", "/b/.restored-revision"]
+
+
+def test_a_run_without_a_plan_discards_nothing():
+    assert disposal.decided_disposal(Run("recover").context(plan=None)) == disposal.NOTHING
+
+
+def test_a_missing_backup_points_to_kept_data_only_if_there_is_any():
+    run = Run("restore")
+    assert "member-before-restore" in disposal.missing_backup_text(run.context(), decide(run, data()), "cause")
+    assert "member-before-restore" not in disposal.missing_backup_text(run.context(), decide(run), "cause")

@@ -134,3 +134,13 @@ def test_half_of_the_running_members_confirm_the_cas():
     run.host("h3")["running"] = False
     run.observed("h1")["contents"] = {f"{PKI}/ca.crt": "CA"}
     assert former_hosts.may_be_former(run.context(), ["n2"])
+
+
+def test_a_host_outside_the_group_of_another_tools_cluster_is_left_alone():
+    assert former_hosts.leaving_host(leaving("remove", "n4", "n4").discover(instance()).context()) == ""
+
+
+def test_a_host_without_data_is_matched_by_its_member_name():
+    run = leaving("remove", "0xa3")
+    run.make_new("h3")
+    assert former_hosts.hosts_in_group(run.context()) == ["h3"]

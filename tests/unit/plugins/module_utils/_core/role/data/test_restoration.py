@@ -7,12 +7,14 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import restore_password
 from ansible_collections.quorum.etcd.plugins.module_utils._core.records.cluster import PlanData
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients import clients, endpoints
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import restoration, revision
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import quota, restoration, revision
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.disposal import NOTHING
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install import files
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report import differences, outcomes
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import sequence
 
+from tests.support.next_steps import playbook_step
+from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
 
 SNAPSHOT = {"cluster_id": None, "revision": 15, "authentication": True}
@@ -171,3 +173,31 @@ def test_a_resumed_recovery_has_no_moves_and_keeps_unlisted_members():
     assert set(plan) == set(PlanData.__annotations__)
     assert sequence.moves(run.context(plan=plan)) == []
     assert len(endpoints.client_endpoints(run.context(plan=plan))) == 4
+
+
+def test_unknown_authentication_is_not_shown_as_disabled():
+    assert restoration.Column("Old", "T2", "c1", 90, 0, None).cells[-1] == "unknown"
+
+
+def test_plan_notes_a_password_that_the_controller_cannot_verify():
+    context = restoring(restore_password.UNVERIFIABLE).context()
+    assert restoration.replaces_password(context) is False
+    assert restoration.access_text(context)
+
+
+def test_deploy_is_not_offered_to_enable_authentication_on_another_tools_cluster():
+    run = restoring().discover(instance())
+    run.plan["disposal"] = {**NOTHING, "found": {"h1": {"authentication": True}}}
+    compared = {"differences": differences.authentication_differences(["enable"]), "consents": []}
+    without_password = run.context(restored={"cluster_id": "new", "authentication": False})
+    with_password = run.context(root_password="secret", compared_access=compared)
+    for context in (without_password, with_password):
+        (step,) = restoration.authentication_steps(context)
+        assert "quorum.etcd.deploy" not in step
+
+
+def test_another_tools_quota_is_not_raised_in_the_inventory():
+    run = Run("restore").discover(instance(flags={"quota-backend-bytes": "900"}))
+    refusal = quota.check_snapshot(run.context())
+    assert refusal.code == "quota_exceeded"
+    assert "etcd_cluster_settings" not in playbook_step(refusal)

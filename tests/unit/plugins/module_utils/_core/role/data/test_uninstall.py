@@ -5,8 +5,10 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import uninstall
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.disposal import NOTHING, SET_ASIDE
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.ownership import check_ownership
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.summary import summary_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.uninstall_summary import removal_lines
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.requests import plan_request
 
 from ..instances import POD, instance, packaged
@@ -120,3 +122,20 @@ def test_the_cas_of_a_wiped_cluster_do_not_block_a_bootstrap():
 
 def test_the_confirmation_may_have_composed_accents():
     assert codes(stopped(name="cafe\u0301", forget="caf\u00e9"), status={"has_quorum": True, "members": MEMBERS}) == []
+
+
+def test_a_unit_that_an_unfinished_deployment_has_not_written_is_left_alone():
+    run = stopped(is_deployed=False)
+    run.host()["past"]["unfinished"] = True
+    removal = uninstall.file_removal(run.context())
+    assert removal["units"] == []
+    assert "/etc/etcd/etcd.env" in removal["paths"]
+    assert "/etc/systemd/system/etcd.service" not in removal["paths"]
+
+
+def test_the_summary_names_the_data_that_was_set_aside():
+    run = stopped(wipe_stale_data=True)
+    stored = {"h1": {"directories": [f"{DATA}/member"]}}
+    run.shared["disposal"] = {**NOTHING, "found": stored, "fates": {"h1": SET_ASIDE}, "suffix": "-kept"}
+    run.of["h1"]["uninstalled"] = {"changed": True, "packages": [], "wiped": [DATA], "remaining": []}
+    assert f"{DATA}/member-kept" in removal_lines(run.context())[-1]

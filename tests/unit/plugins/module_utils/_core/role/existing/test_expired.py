@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.origins import BEFORE_RENEWAL
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.renewal import renewal_advice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing import adoption, expired
@@ -119,3 +120,22 @@ def test_adopt_is_offered_with_what_it_still_needs():
     assert renewal_advice([keyless, instance()]).startswith("Run quorum.etcd.adopt with etcd_cluster_root_password")
     assert "etcd_cluster_ca_dir" in renewal_advice([keyless])
     assert "quorum.etcd.adopt" in renewal_advice([instance()])
+
+
+def test_a_plan_that_only_restarts_members_promises_no_copies_of_files():
+    text = expired.plan_text(adopting(has_stale_ca=True).context(), set())
+    assert ("h1, h2, h3" in text, BEFORE_RENEWAL in text) == (True, False)
+
+
+@pytest.mark.parametrize("is_required", [False, True])
+def test_the_plan_starts_a_stopped_member_only_after_a_required_renewal(is_required):
+    run = adopting({**LEAF, "required": is_required}).discover(instance(running=False), "h3")
+    assert ("h3" in expired.plan_text(run.context(), {"LEAF"})) is is_required
+
+
+def test_an_adoption_that_can_be_corrected_keeps_its_own_next_step():
+    options = adopting(LEAF, authentication=True).context().options
+    refusal = check_ownership(options, {"instances": [options["instance"]]}, has_password=False)
+    assert refusal.code == "not_adoptable"
+    assert LEAF["path"] in refusal.message
+    assert "etcd_cluster_root_password" in wording(refusal.next_step, PLAYBOOK)

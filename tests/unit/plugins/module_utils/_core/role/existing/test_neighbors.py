@@ -123,3 +123,11 @@ def test_a_reboot_is_refused_only_if_it_takes_the_last_vote_of_a_fault_tolerant_
     for index, host in enumerate(hosts):
         run.of[host]["options"]["neighbors"] = [other(running=index < running)] if index < size else []
     assert [refusal.code for refusal in neighbors.check_neighbors(run.context())] == codes
+
+
+def test_a_shared_private_directory_is_not_suggested_again():
+    shared = "/opt/quorum-etcd/etcd/bin"
+    run = planned("upgrade", other(binary_paths=[f"{shared}/etcd"]), install_from="archive", program_dir=shared)
+    (refusal,) = neighbors.check_neighbors(run.context())
+    arguments = arguments_in(playbook_step(refusal), "upgrade")
+    assert "etcd_cluster_program_dir=/opt/quorum-etcd/etcd/3.7.3/bin" in arguments

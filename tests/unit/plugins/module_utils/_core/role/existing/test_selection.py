@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.selection import (
     discovered_variables,
+    reclaim_unit,
     select_instance,
 )
 
@@ -117,3 +118,15 @@ def test_the_stored_peer_urls_identify_the_member():
 def test_a_member_that_first_started_with_defaults_is_rebuilt_at_its_configured_url(entry_point, host):
     found = instance(scheme="http", peer_urls=["http://localhost:2380"])
     assert discovered_variables(found, entry_point)["peer_urls"] == [f"http://{host}:2380"]
+
+
+def test_an_unknown_binary_leaves_the_program_directory_at_its_default():
+    assert "program_dir" not in discovered_variables(instance(binary=""), "status")
+
+
+def test_a_reclaimed_unit_names_the_settings_that_are_discarded():
+    overwritten = instance(started_by_role=True, next_settings={**MAIN["settings"], "snapshot-count": "5"})
+    options = {"service": "etcd", "config_dir": "/etc/etcd", "data_dir": "/var/lib/etcd"}
+    discovery, (warning,) = reclaim_unit({"instances": [overwritten]}, options, "adopt")
+    assert discovery["instances"][0]["managed"]
+    assert "snapshot-count" in warning

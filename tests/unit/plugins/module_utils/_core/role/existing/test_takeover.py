@@ -171,3 +171,12 @@ def test_a_value_that_only_half_of_the_hosts_have_is_not_saved_for_the_group():
     for host in ("h1", "h2"):
         run.of[host]["options"]["adopted"] = {"data_dir": {"value": f"/{host}", "is_default": False}}
     assert saved_variables(run.context())["groups"]["etcd"] == {}
+
+
+def test_adoption_sets_no_port_variable_for_urls_with_several_ports():
+    variables = adopted(flags={"advertise-client-urls": "https://10.0.0.1:2379,https://10.0.0.1:4001"})
+    assert (variables.get("client_port"), variables["peer_port"]) == (None, 2380)
+
+
+def test_the_plan_omits_an_unchanged_dependency():
+    assert "a.mount" not in str(takeover_notes(options("[Unit]\nAfter=a.mount"), UNIT))

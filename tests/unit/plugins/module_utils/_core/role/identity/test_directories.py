@@ -219,3 +219,8 @@ def test_a_second_cluster_on_the_hosts_has_the_same_directories_without_its_name
     store("inventory/etcd-{}/orders", backup_of=backup_of)
     given = {"entry_point": "backup", "unit_name": "orders", "service": "events", "neighbors": [instance()]}
     assert directories(run_with(**given)) == directories(run_with(**given, name="orders"))
+
+
+def test_backups_in_the_selected_directory_cause_no_warning():
+    store(SHARED, backup_of=1)
+    assert backup_warnings(run_with().options) == []

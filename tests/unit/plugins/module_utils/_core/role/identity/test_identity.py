@@ -212,3 +212,21 @@ def test_the_reports_show_each_cluster_with_its_hosts_and_revision():
     run.host()["running"] = False
     context = run.context(status={"healthy": True, "concerns": []})
     assert (clusters_text(context), [one.code for one in identity_findings(context, {})]) == ("", [MIXED])
+
+
+def test_a_recovery_may_use_the_successor_beside_a_stopped_predecessor():
+    assert refusal(stopped_predecessor(Run("recover", recover_from="n3"))) is None
+
+
+def test_stale_given_cas_get_no_advice_about_the_ca_directory():
+    run = Run(certificates="given")
+    stale("trusted")(run)
+    (problem,) = problems(run)
+    assert problem.refusal.code == "ca_stale"
+    assert "etcd_cluster_ca_dir" not in wording(problem.refusal.next_step, PLAYBOOK)
+
+
+def test_the_list_of_clusters_also_shows_other_problems():
+    text = clusters_text(place(Run("status"), "h3", "c2", "prod").context())
+    assert MIXED in text
+    assert NAME in text

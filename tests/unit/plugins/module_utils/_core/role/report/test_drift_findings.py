@@ -243,3 +243,19 @@ def test_a_job_that_cannot_log_in_is_a_failure(stored, access, is_reported):
     run.shared["compared_access"] = access
     failures = [one.code for one in drift_findings(run.context()) if one.severity == "failure"]
     assert failures == ["job_login_outdated"] * is_reported
+
+
+def test_a_package_without_a_hold_is_no_drift_if_holds_are_disabled():
+    run = checking(hold_packages=False)
+    run.observed()["system"]["not_held"] = ["etcd-server"]
+    assert findings(run) == []
+
+
+def test_a_new_cluster_without_a_root_password_gets_no_authentication():
+    assert {entry["kind"] for entry in differences.initial_access(with_clients("plan").context())} == {"access"}
+
+
+def test_only_timer_jobs_drift_on_another_tools_cluster():
+    run = checking().discover(instance())
+    run.shared["compared_access"] = result(differences.authentication_differences(["unmark"]))
+    assert findings(run) == []

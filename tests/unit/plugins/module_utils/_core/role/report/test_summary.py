@@ -254,3 +254,9 @@ def test_keys_of_a_ca_that_the_hosts_do_not_trust_are_not_listed():
     run = Run()
     run.certificates["keyless"] = dict.fromkeys(KeylessState._fields, ())
     assert "/ca" not in str(summarized(run.context())["back_up"])
+
+
+def test_the_text_names_the_unhealthy_members():
+    data = summarized(Run().context())
+    assert "n2" not in summary_text(data)
+    assert "n2" in summary_text({**data, "unhealthy": ["n2"]})

@@ -11,6 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing im
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install import files
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import cluster_checks
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls import certificates
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.host_certificates import ca_bundle
 
 from tests.unit.plugins.module_utils._core.role.instances import cas, instance, pem
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, summarized
@@ -86,3 +87,10 @@ def test_adoption_keeps_the_certificates_that_the_role_cannot_issue(found, expli
     run = Run("adopt").discover(found, **explicit)
     run.ca.update(exists=False, keys={})
     assert adoption.keeps_certificates(run.context()) is keeps
+
+
+def test_a_bundle_is_empty_unless_the_inspection_has_read_it():
+    run = run_of()
+    assert ca_bundle(run.context(), "peer-ca") == pem("PEER")
+    run.observed()["trust"] = None
+    assert ca_bundle(run.context(), "peer-ca") == ""

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.certifi
     required_certificates,
     unreadable_cas,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.rotation import rotation_stages
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.rotation import rotation_stages, rotation_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_plan import KeylessState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, bundle_digest
 
@@ -150,3 +150,11 @@ def test_a_given_ca_signs_only_once_the_clients_trust_it():
     run = with_clients("main", UNREACHABLE, certificates="given")
     run.certificates["switches_ca"] = True
     assert codes(client_checks.client_preflight(run.context())) == ["would_lock_out_clients"]
+
+
+def test_the_preview_of_a_replacement_names_the_directory_of_the_new_cas():
+    assert "/new-cas" in rotation_text(lost(Run(ROTATE, ca_dir="/new-cas", **REPLACE_CAS)).context())
+
+
+def test_the_refusal_names_the_host_of_a_remote_ca_directory():
+    assert "/ca on signer" in signing.signing_refusal(lost(Run(ca_host="signer")).context(), "certificates").message
