@@ -12,8 +12,9 @@ from ..service.jobs import ARCHIVE
 from ..state.finding import Finding
 from ..state.times import utc_text
 
-# The timer's state and status file, and a result of etcd_host_info.
+# The state of the archive's timer, with the fields of its status file.
 Status = t.Mapping[str, t.Any]
+# A result of etcd_host_info.
 HostResult = t.Mapping[str, t.Any]
 
 _LATE_INTERVALS = 3
@@ -21,7 +22,7 @@ _GRACE_SECONDS = 30
 
 
 def complete_until(status: Status) -> int:
-    """Returns the time up to which all acknowledged writes have reached the archive's destination, or 0."""
+    """Returns the Unix time up to which all acknowledged writes are archived (off-site, if configured), or 0."""
     if status.get("uploads"):
         return int(status.get("uploaded_until", 0))
     return int(status.get("saved_until", 0))

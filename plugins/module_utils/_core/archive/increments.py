@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Names and describes the increments of a WAL archive. docs/reference/stored-formats.md has their format.
 
-An increment has the writes among the entries `first` to `last`, and ends with one. The increments that a member has
-saved for one backup are a series.
+An increment is a file with the writes among the Raft entries `first` to `last`, of which the last is always a write.
+The increments that a member has saved for one backup are a series.
 """
 
 from __future__ import annotations
@@ -52,10 +52,10 @@ class Base(t.NamedTuple):
 
 
 class Header(t.NamedTuple):
-    """The description inside an increment.
+    """The metadata in an increment, which is a file of the WAL archive with the Raft entries `first` to `last`.
 
-    `previous_digest` is that of the write before `first`, and empty after a gap. By the host's clock, no write of the
-    increment was acknowledged before `not_before`, and all were committed by `not_after`.
+    `previous_digest` is the digest of the write before `first`, and empty after a gap. By the host's clock, no write of
+    the increment was acknowledged before `not_before`, and all were committed by `not_after`.
     """
 
     base: Base

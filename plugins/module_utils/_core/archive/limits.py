@@ -16,7 +16,7 @@ _MAX_DELAY_SECONDS = 6 * 3600
 
 
 def reserved_bytes(database_size: int, disk_size: int) -> int:
-    """Returns the space that stays free: for a defragmentation, for a backup, and for the growth of etcd's files."""
+    """Returns the disk space that the WAL archive must leave free for a defragmentation, a backup and etcd's growth."""
     margin = max(_MIN_MARGIN_BYTES, min(disk_size // 10, _MAX_MARGIN_BYTES))
     return 2 * database_size + margin
 

@@ -12,7 +12,7 @@ from .increments import Header, Name
 
 
 class Wanted(t.NamedTuple):
-    """The backup to continue. Without a record, `cluster_id` is empty and `taken_at` is 0."""
+    """The backup that is being restored. Without a metadata record, `cluster_id` is empty and `taken_at` is 0."""
 
     file_name: str
     member_ids: t.Sequence[str]
@@ -31,7 +31,7 @@ class Selection:
         self._ends = {series: [name.last for name in names] for series, names in self._series.items()}
 
     def is_own(self, name: Name) -> bool:
-        """Returns whether the increment was saved for the wanted backup."""
+        """Returns whether the increment was saved for the backup that is being restored."""
         return f"{name.backup}." in self._wanted.file_name and name.member_id in self._wanted.member_ids
 
     def first_candidates(self, start: int) -> list[Name]:

@@ -157,7 +157,7 @@ def backups_on(host_info: t.Mapping[str, t.Any]) -> t.Iterator[HostBackups]:
 
 
 def _is_of_other_cluster(snapshot: t.Mapping[str, t.Any], host: t.Mapping[str, t.Any]) -> bool:
-    """Returns whether the snapshot has a member list that lacks the host's member."""
+    """Returns whether a snapshot belongs to another cluster, because its member list lacks the host's member."""
     members = snapshot.get("members")
     if not members:
         return False

@@ -44,13 +44,13 @@ def key_file_lines(text: str) -> list[str]:
 
 
 def split_identities(text: str) -> list[str]:
-    """Returns the private keys in an identity file. Those of plugins are last, because they may wait for a device."""
+    """Returns the private keys in an age identity file. Plugin keys come last, because they may wait for a device."""
     lines = [line.partition("#")[0] for line in key_file_lines(text)]
     return sorted(_IDENTITY.findall("\n".join(lines)), key=lambda key: key.startswith("AGE-PLUGIN-"))
 
 
 def without_keys(text: str) -> str:
-    """Removes whatever may be the data of a key, except the start of an age recipient."""
+    """Returns the text with anything that may be key data replaced by `...`. Keeps the start of an age public key."""
     return _KEY_DATA.sub(r"\1...", text)
 
 

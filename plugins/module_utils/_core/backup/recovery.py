@@ -79,7 +79,12 @@ class SurvivingData(t.NamedTuple):
 
 
 class Consent(t.NamedTuple):
-    """The user's choices: the survivor, the accepted refusal codes, and whether a damaged WAL may be discarded."""
+    """The user's choices for a recovery.
+
+    survivor: the member whose data the new cluster starts from.
+    accept: the refusal codes to override.
+    database_only: whether a damaged WAL may be discarded.
+    """
 
     survivor: str = ""
     accept: frozenset[str] = frozenset()

@@ -34,9 +34,9 @@ def data_in_use(data_dir: str) -> Refusal:
 
 
 def check_snapshot_version(path: str, data_version: str | None, release: str | None) -> Refusal | None:
-    """Refuses a snapshot that is newer than the collection supports, or newer than the etcd binary.
+    """Refuses a snapshot that is newer than the collection supports, or newer than the etcd binary's `release`.
 
-    `data_version` is its storage version or cluster version. A missing version is accepted.
+    `data_version` is the snapshot's storage version or cluster version. A missing version is accepted.
     """
     snapshot_minor = versions.minor_of(data_version or "")
     binary_minor = versions.minor_of(release or "")

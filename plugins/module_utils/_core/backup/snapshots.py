@@ -170,7 +170,10 @@ def _protected_by_rebuild(
 
 
 def _revision_was_reset(revision: int, successors: t.Sequence[StoredSnapshot]) -> bool:
-    """Returns whether the one or two next snapshots (the newest first) show that a cluster fell below `revision`."""
+    """Returns whether a cluster started over after a snapshot at `revision`, because its later revisions are lower.
+
+    `successors` has the one or two next snapshots, the newest first.
+    """
     # One far lower revision is enough, because the cluster may be refilled before the snapshot after it.
     if _is_below(successors[-1], revision // 2):
         return True

@@ -52,7 +52,7 @@ def binary_finding(host: MemberHost, fault: BinaryFault, *evidence: str) -> Find
 
 
 def is_repaired_by_deploy(roster: Roster, host: MemberHost) -> bool:
-    """Returns whether `deploy` installs the binary again, and then can start every member that is down."""
+    """Returns whether the `deploy` playbook would reinstall the host's binary, and could then start all members."""
     observation = roster.seen
     has_other_work = observation.unseen or observation.blank_hosts or roster.lost or roster.removed or roster.unjoined
     if has_other_work or roster.missing or roster.joining or roster.renamed or roster.is_outage:

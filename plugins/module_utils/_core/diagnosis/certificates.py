@@ -86,11 +86,12 @@ def unusable_certificates(observation: Observation) -> t.Iterator[Finding]:
             has_expired_ca = kind == _EXPIRED and any(file["ca"] for _host, file, _text in files)
             renewal = _renewal_step(observation, hosts[0], renews_ca=has_expired_ca)
             step = in_order("Check the clocks, and restart no member yet.", renewal)
+        only_member = names[0] if len(names) == 1 else ""
         yield Finding(
             code,
             f"{message.format(', '.join(names))} Open connections keep working, but new ones fail.",
             step,
-            member=names[0] if len(names) == 1 else "",
+            member=only_member,
             evidence=tuple(f"{file['path']} on {host.host}: {text}" for host, file, text in files),
         )
 
@@ -106,9 +107,8 @@ def expiring_certificates(observation: Observation) -> t.Iterator[Finding]:
     ]
     step: Text = ""
     if observation.hosts:
-        step = _renewal_step(
-            observation, observation.hosts[0], renews_ca=any(certificate.is_ca for certificate in expiring)
-        )
+        has_expiring_ca = any(certificate.is_ca for certificate in expiring)
+        step = _renewal_step(observation, observation.hosts[0], renews_ca=has_expiring_ca)
     return (Finding("certificate_expires", line, step) for line in expiry_lines(expiring))
 
 
@@ -129,9 +129,9 @@ def _renewal_step(observation: Observation, host: MemberHost, renews_ca: bool) -
     if observation.unreachable:
         prerequisite = "Bring back the unreachable hosts, or take them out of the group."
     if host.instance:
-        return in_order(
-            prerequisite, renewal_advice([peer.instance for peer in observation.hosts if peer.instance], renews_ca)
-        )
+        # Another tool has installed the members.
+        instances = [peer.instance for peer in observation.hosts if peer.instance]
+        return in_order(prerequisite, renewal_advice(instances, renews_ca))
     if host.certificates == "private_ca":
         playbook = "rotate_certificates" if renews_ca else "deploy"
         return in_order(prerequisite, advise("Run {}. {}", terms.playbook(playbook), terms.IF_CAS_ARE_LOST))

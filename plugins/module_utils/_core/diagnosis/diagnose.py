@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The diagnosis: from an observation to findings, with causes before their symptoms."""
+"""Turns what a cluster and its hosts have reported into findings, with causes before their symptoms."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from .offers import is_waiting, without_refused
 from .roster import Roster
 from .stored_data import MOVED
 
-# A member can have these while it runs, and be unhealthy for another reason.
+# The findings that a member can have while it runs, and is unhealthy for another reason.
 _LATENT = ("member_crashing", "out_of_memory", "disk_full", "unit_masked", *MOVED)
 
 

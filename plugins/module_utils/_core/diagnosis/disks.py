@@ -26,7 +26,7 @@ _SLACK_BYTES = 4_000_000
 
 
 def disk_findings(name: str, observed: Observed) -> t.Iterator[Finding]:
-    """Yields at most one finding for each of a member's file systems. No next step starts a stopped member."""
+    """Yields at most one finding for each of a member's file systems. Its next step repairs only the disk."""
     for disk in observed["disks"]:
         finding = _disk_problem(name, disk, observed["host"]["running"])
         if finding:
@@ -53,8 +53,9 @@ def _disk_problem(name: str, disk: Disk, is_running: bool) -> Finding | None:
         message = f"The disk of {place} is full: {size_text(free)} is free, and etcd needs {size_text(needed)}."
         return Finding(codes.DISK_FULL, message, step)
     if free_inodes is not None and free_inodes < _AMPLE_INODES:
+        code = codes.DISK_FULL if free_inodes < MIN_INODES else "disk_low"
         return Finding(
-            codes.DISK_FULL if free_inodes < MIN_INODES else "disk_low",
+            code,
             f"The disk of {place} has {free_inodes} free inodes, and etcd exits when it cannot create a file.",
             f"Delete at least {2 * _AMPLE_INODES} files that are not etcd's from the file system of {place}.",
         )

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The findings about a vote that some members do not count, although it is not shown to be lost."""
+"""Findings for a voting member that some members store as a learner, when it is not proven to have lost its vote."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ _SYMPTOMS = frozenset(
         *("member_corrupt", "corruption_undecided"),
     )
 )
-# The next step of the failure itself deals with these.
+# The causes that the failure's own next step already deals with.
 _OBVIOUS = (STOPPED, "host_unreachable", "inspection_failed", "cause_unknown")
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Why a member is down, or keeps going down, by the evidence of its own host."""
+"""Finds out why a member is down, or keeps going down, from the evidence on its own host."""
 
 from __future__ import annotations
 

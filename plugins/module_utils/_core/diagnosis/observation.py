@@ -23,7 +23,10 @@ Result = t.Mapping[str, t.Any]
 
 
 class MemberHost(t.NamedTuple):
-    """A reachable host that is configured as a member. A plain process has neither `unit` nor `manifest`."""
+    """A reachable host that is configured as a member. `name` is the member's name, and `host` its inventory name.
+
+    etcd runs from the systemd `unit` or the static pod `manifest`. A plain process has neither.
+    """
 
     name: str
     host: str
@@ -37,7 +40,7 @@ class MemberHost(t.NamedTuple):
     is_operable: bool
     # etcd_cluster_certificates, and empty on another tool's cluster.
     certificates: str
-    # Empty unless another tool has installed the member.
+    # The discovered etcd installation. Empty unless another tool has installed the member.
     instance: InstanceData
     # The IP address of its default route, if known.
     address: str
@@ -80,21 +83,22 @@ class Observation:
     hosts: t.Sequence[MemberHost] = ()
     # The inspected hosts that have neither data nor the configuration of a member.
     blank_hosts: t.Mapping[str, HostData] = field(default_factory=dict)
-    # Member names by host.
+    # The member name of each host that Ansible cannot connect to.
     unreachable: t.Mapping[str, str] = field(default_factory=dict)
     # The hosts that were reached, but could not be inspected.
     failed: t.Mapping[str, Uninspected] = field(default_factory=dict)
     # The hosts of the group that are outside the play or its limit.
     skipped: t.Sequence[str] = ()
-    # By member name, if the databases were compared.
+    # Each member's database by member name, if the databases were compared.
     copies: t.Mapping[str, Copy] = field(default_factory=dict)
-    # The offered playbooks that their planners refuse.
+    # The refusal of each suggested playbook run that would fail.
     objections: Objections = field(default_factory=dict)
     # The results of etcd_served_certificate.
     handshakes: t.Sequence[Result] = ()
     backups: t.Sequence[HostBackups] = ()
-    # The findings of the identification, and those about clients and differences from the inventory.
+    # The findings about which cluster the hosts belong to.
     identity: t.Sequence[Finding] = ()
+    # The findings about clients, and about differences from the inventory.
     others: t.Sequence[Finding] = ()
     context: str = PLAYBOOK
     # The hosts have listed the certificates that expire within this time.

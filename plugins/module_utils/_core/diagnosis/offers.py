@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps a next step from offering a playbook whose planner would refuse in the observed state."""
+"""Keeps the next step of a finding from suggesting a playbook that would refuse to run in the observed state."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ from ..state.finding import FAILURE, Finding
 LATER = Advice(Command("Resolve the other findings first, then run quorum.etcd.status again.", actions.WAIT))
 # These playbooks repair a cluster, and can be checked with the inspection and the cluster's state.
 _PLANNED = ("deploy", "replace", "restart", "remove", "maintain", "recover", "restore")
-# An operator may be unable to do these.
+# The actions that an operator may be unable to take.
 _UNCERTAIN = (actions.BRING_BACK, actions.ADD_HOST, actions.FIRST_START)
-# The step first changes what the planner would object to, or the playbook repairs that before it plans.
+# The findings whose next step removes the reason for a refusal before the playbook plans, by hand or in the playbook.
 _PREPARED = frozenset(
     (
         *("version_incompatible", "address_changed", "unit_masked", "auth_failed", "limit_reached"),
         *("certificate_expired", "certificate_unusable", "tls_error", "tls_disabled"),
     )
 )
-# A playbook waits for these.
+# The refusals that a playbook waits out.
 _TRANSIENT = (codes.CLUSTER_UNSETTLED, codes.LEARNER_NOT_READY)
 
 
@@ -64,7 +64,7 @@ def offer_in(remedy: Remedy, code: str = "") -> Offer | None:
 
 
 def offers_in(step: Text, context: str, code: str = "") -> list[Offer]:
-    """Returns the first playbook whose plan can be checked from each remedy of a next step."""
+    """Returns the playbook runs that a next step suggests: from each remedy, the first whose plan can be checked."""
     offers = (offer_in(remedy, code) for remedy in remedies_of(step, context))
     return [offer for offer in offers if offer]
 

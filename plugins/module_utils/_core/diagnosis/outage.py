@@ -92,7 +92,8 @@ def _last_resort_step(roster: Roster, is_alternative: bool) -> Text:
     for host in observation.hosts:
         if host.distribution:
             condition = "Otherwise: " if is_alternative else ""
-            return condition + host.distribution.alternative("recover" if with_data else "restore")
+            operation = "recover" if with_data else "restore"
+            return condition + host.distribution.alternative(operation)
     if not with_data:
         return _restore_step(roster)
     condition = "If the quorum cannot return, recover" if is_alternative else "The quorum cannot return. Recover"

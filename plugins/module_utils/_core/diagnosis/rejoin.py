@@ -58,7 +58,7 @@ def step_before_join(roster: Roster) -> Text:
 
 
 def _end_join_step(roster: Roster, member: KnownMember) -> Text:
-    """Returns the step that finishes or cancels a join."""
+    """Returns the step that promotes or removes a member whose unfinished join blocks other membership changes."""
     if member in roster.missing or member in roster.members_of([*roster.stopped, *roster.blocked]):
         return LATER
     cause = f"The unfinished join of {label_of(member)} blocks other membership changes. "
@@ -69,7 +69,7 @@ def _end_join_step(roster: Roster, member: KnownMember) -> Text:
 
 
 def join_commands(roster: Roster, name: str) -> Advice:
-    """Returns the commands that give every host without usable data a member. `name` is the member of one of them."""
+    """Returns the playbook commands that join all hosts without usable data. `name` is one such host's member name."""
     removed_first = _to_remove_first(roster)
     commands = [removal_command(roster, member) for member in roster.members_of(removed_first)]
     rebuilt = _host_to_replace(roster)
@@ -85,7 +85,7 @@ def join_commands(roster: Roster, name: str) -> Advice:
 
 
 def step_after_join(roster: Roster) -> Advice:
-    """Returns the advice to enable the units that will be disabled once the hosts have joined."""
+    """Returns the advice to enable the systemd units that would otherwise stay disabled after their hosts join."""
     disabled = [host for host in (*roster.removed, *roster.unjoined) if not host.observed["service"]["enabled"]]
     return manual.enable([*_to_remove_first(roster), *disabled])
 

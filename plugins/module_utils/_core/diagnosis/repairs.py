@@ -40,7 +40,7 @@ def start_step(roster: Roster, host: MemberHost, code: str) -> Text:
     observation = roster.seen
     if observation.is_resumable:
         return _RESUME
-    # A recovery starts it.
+    # The cluster needs a recovery, which starts the member.
     if host in roster.stopped and roster.is_outage and not roster.surviving_quorum.holds:
         return LATER
     # `restart` starts every stopped member, and restarts only those that it is given.
@@ -74,7 +74,7 @@ def _can_start_all(roster: Roster, host: MemberHost) -> bool:
 def restart_step(roster: Roster, host: MemberHost) -> Text:
     """Returns the step that clears the finding about a member's crashes. Suggests a restart only if it is safe."""
     is_safe = roster.seen.cluster.get("healthy") and roster.surviving_quorum.fault_tolerance
-    # The playbook would be refused for a finding of the identification.
+    # The playbook refuses while there is a finding about which cluster the hosts belong to.
     if is_safe and not roster.seen.identity and host.is_operable and _is_only_problem(roster, host):
         return advise("A restart clears this finding ({}).", terms.playbook("restart", members=host.name))
     return "This finding ends with the next deliberate restart, or after a day."
@@ -111,7 +111,7 @@ def _can_join(host: MemberHost) -> bool:
 
 
 def restore_vote_step(roster: Roster, host: MemberHost) -> Text:
-    """Returns the step for a running member that has lost its vote, or alone ignores the vote of another."""
+    """Returns the step that rebuilds a running member that wrongly treats itself or another voter as a learner."""
     if roster.is_incomplete:
         return _INSPECT
     if roster.lost or roster.removed:
@@ -153,7 +153,7 @@ def _corrupt_alarm_step(wrong_hosts: t.Sequence[MemberHost]) -> Advice:
 
 
 def readmit_step(roster: Roster, host: MemberHost) -> Text:
-    """Returns the step for a host with the data of a removed member."""
+    """Returns the step for a host that still has a removed member's data: leave the group, or wipe it and rejoin."""
     leave = manual.drop_hosts([host.host], "Remove")
     prerequisite = step_before_join(roster)
     if prerequisite:

@@ -112,7 +112,7 @@ class Roster:
         return self.quorum_without([])
 
     def quorum_without(self, hosts: t.Sequence[MemberHost]) -> Quorum:
-        """Returns the available quorum if the members on these hosts are down too."""
+        """Returns the quorum once the inspected members with usable data are started, except those on `hosts`."""
         with_data = self.members_of(host for host in self.seen.hosts if host.data["state"] == DATA)
         unstarted = [member for member in self.seen.members if not member["name"] and member not in with_data]
         quorum = self._quorum_without(

@@ -44,7 +44,8 @@ def wrong_directory_findings(host: MemberHost) -> t.Iterator[Finding]:
     inspected_dir = DataDir(data["state"], path=data["path"], wal_dir=data["wal_dir"])
     refusal = check_dirs_unchanged([Host(host.name, (), inspected_dir, past=prior)], Overrides())
     if refusal:
-        variable = terms.option("data_dir" if refusal.code == codes.DATA_DIR_CHANGED else "wal_dir")
+        option = "data_dir" if refusal.code == codes.DATA_DIR_CHANGED else "wal_dir"
+        variable = terms.option(option)
         step = advise(
             "Revert {}. To move the directory, see docs/reference/configuration.md#directory-changes.", variable
         )
@@ -71,10 +72,9 @@ def has_not_joined(observation: Observation, host: MemberHost) -> bool:
 def is_missing(observation: Observation, host: MemberHost) -> bool:
     """Returns whether the host should have a member's data, but its data directory is absent, empty or incomplete."""
     # The member's health is ignored, because etcd reports a member that runs on deleted files as healthy.
-    is_member = (observation.member_of(host) or not observation.members) and not host.observed["host"]["past"][
-        "unfinished"
-    ]
-    return bool(is_member) and host.data["state"] in _MISSING
+    may_be_member = bool(observation.member_of(host)) or not observation.members
+    expects_data = may_be_member and not host.observed["host"]["past"]["unfinished"]
+    return expects_data and host.data["state"] in _MISSING
 
 
 def exit_concerns_current_data(host: MemberHost, reason: exits.Exit) -> bool:

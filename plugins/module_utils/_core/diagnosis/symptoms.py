@@ -19,27 +19,27 @@ from .offers import LATER, offer_in
 from .outage import outage_step
 from .roster import Roster, label_of
 
-# These say only that a member does not work.
+# The findings that say only that a member does not work.
 _OF_MEMBER = (
     *("member_unhealthy", "member_unstarted", "vote_lost", "hash_failed"),
     *("removed_member_answers", "not_a_member", "peer_urls_differ"),
 )
 _OF_OUTAGE = ("no_quorum", "query_failed")
 _OF_CLUSTER = (*_OF_OUTAGE, "too_few_healthy", "no_fault_tolerance")
-# These state the effect on the cluster, so they are reported even if their cause is known.
+# The findings that state the effect on the cluster, and so are reported even if their cause is known.
 EFFECTS = (*_OF_CLUSTER, "alarm")
-# These affect connections, and so other members than their own.
+# The causes that affect connections, and so other members than their own.
 BETWEEN_HOSTS = (
     *("peer_unreachable", "name_unresolved", "tls_error"),
     *("certificate_expired", "certificate_unusable", "tls_disabled"),
 )
-# These compare the hosts with a member list, and each part of a split cluster has its own.
+# The findings that compare the hosts with a member list, of which each part of a split cluster has its own.
 _OF_SPLIT = (
     *_OF_MEMBER,
     *_OF_CLUSTER,
     *("peer_unreachable", "peer_url_unreachable", "address_changed", "member_removed", "member_unlisted", DIFFERS),
 )
-# The steps for these change the membership, which is no repair.
+# The findings whose next steps change the membership, which is no repair.
 _IMPROVEMENTS = ("learner_waiting", "even_size", "member_unlisted")
 _UNEXPLAINED = "The other members are enough for a quorum. If they do not form one within a minute, read their logs."
 _RUNNING = "Its process is running. Check its log, and the network to its client URL."
@@ -151,7 +151,8 @@ def with_host_evidence(roster: Roster, symptom: Finding, has_causes: bool) -> Fi
     if not observation.hosts:
         return symptom
     if symptom.code == "no_quorum" and not roster.is_incomplete:
-        return symptom._replace(next_step=_UNEXPLAINED if has_causes else _ALL_RUNNING)
+        read_logs = _UNEXPLAINED if has_causes else _ALL_RUNNING
+        return symptom._replace(next_step=read_logs)
     if symptom.code in _OF_OUTAGE:
         return symptom._replace(next_step=_query_step(roster, symptom.next_step))
     if symptom.code in _IMPROVEMENTS and has_causes:

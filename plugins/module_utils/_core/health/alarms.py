@@ -54,7 +54,7 @@ def plan_disarming(
     """Plans the steps that fix the causes of the active alarms, then disarm them.
 
     `hashes` is required for CORRUPT. `done` lists the steps already applied in this run. If compaction is allowed,
-    space is freed as soon as a member exceeds the limit, even before NOSPACE is raised.
+    space is freed as soon as a database reaches QUOTA_LIMIT_PERCENT of its quota, even before NOSPACE is raised.
     """
     refusal = check_changeable(cluster)
     if refusal:
@@ -163,7 +163,7 @@ def _corruption_undecided(cluster: Cluster, why: str, next_step: str) -> Refusal
 
 
 def _plan_free_space(cluster: Cluster, options: DisarmOptions, done: t.Sequence[Step]) -> Verdict:
-    """Plans the steps that bring every database below the quota limit. Refuses if no remaining step can do that."""
+    """Plans the steps that bring every database below QUOTA_LIMIT_PERCENT of its quota, or refuses if none can."""
     compaction = Step(COMPACT)
     over_limit = [member for member in cluster.members if exceeds_limit(cluster, member)]
     will_compact = options.compact and bool(over_limit) and compaction not in done
@@ -235,13 +235,14 @@ def _space_remedy(options: DisarmOptions) -> Advice:
         "quota-backend-bytes in etcd_cluster_settings (quorum.etcd.deploy)",
         "quota-backend-bytes in the members' configuration (quorum.etcd.restart)",
     )
-    return advise("{} keys and compact, or raise {}.", "Delete" if options.compact else history, quota)
+    delete = "Delete" if options.compact else history
+    return advise("{} keys and compact, or raise {}.", delete, quota)
 
 
 def _check_space_freed(
     cluster: Cluster, over_limit: t.Sequence[Member], options: DisarmOptions, will_compact: bool, done: t.Sequence[Step]
 ) -> Refusal | None:
-    """Refuses if defragmentation cannot bring a member below the limit, or has failed to.
+    """Refuses if defragmentation cannot bring a database below QUOTA_LIMIT_PERCENT of its quota, or has failed to.
 
     The in-use size reflects a compaction only after the next write (bbolt releases pages with the next transaction),
     which NOSPACE blocks. After a compaction, only defragmenting reveals how much space was freed.
@@ -267,7 +268,7 @@ def _check_space_freed(
 
 
 def _would_fit(cluster: Cluster, member: Member) -> bool:
-    """Returns whether defragmentation would bring the member's database below the quota limit."""
+    """Returns whether defragmentation would bring the member's database below QUOTA_LIMIT_PERCENT of its quota."""
     status = t.cast(Status, cluster.status_of(member.member_id))
     return _is_below_quota_limit(status, status.db_size_in_use)
 
@@ -277,7 +278,8 @@ def _would_fit(cluster: Cluster, member: Member) -> bool:
 
 def _disarm_step(cluster: Cluster, alarm: Alarm) -> Step:
     member = cluster.member(alarm.member_id)
-    return Step(_DISARM[alarm.kind], alarm.member_id, member.name if member else "")
+    name = member.name if member else ""
+    return Step(_DISARM[alarm.kind], alarm.member_id, name)
 
 
 def _alarm_still_active(cluster: Cluster, step: Step) -> Refusal:

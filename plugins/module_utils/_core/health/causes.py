@@ -13,9 +13,9 @@ FOLLOWS = "Resolve the findings above."
 
 
 def causes_first(findings: t.Sequence[Finding]) -> list[Finding]:
-    """Returns the failures and their causes, then the failures that those explain, then the warnings likewise.
+    """Sorts findings so that failures precede warnings and, within each, causes precede their symptoms.
 
-    A finding that another one explains loses its own next step. The order is otherwise kept.
+    A warning that causes a failure ranks as a failure. A symptom loses its own next step. The sort is stable.
     """
     ordered = sorted(findings, key=lambda finding: (not _is_urgent(finding, findings), is_explained(finding, findings)))
     return [_without_competing_step(finding, findings) for finding in ordered]

@@ -128,12 +128,8 @@ def _quorum_findings(cluster: Cluster) -> t.Iterator[Finding]:
         yield Finding("too_few_healthy", f"Only {quorum}.", _REPAIR_MEMBERS, evidence=evidence)
     elif quorum.fault_tolerance == 0 and len(cluster.voters) > 2:
         message = f"One more failure stops all writes: {quorum}."
-        yield Finding(
-            "no_fault_tolerance",
-            message,
-            _REPAIR_LINKS if cluster.disconnected_pairs else _REPAIR_MEMBERS,
-            evidence=evidence,
-        )
+        repair = _REPAIR_LINKS if cluster.disconnected_pairs else _REPAIR_MEMBERS
+        yield Finding("no_fault_tolerance", message, repair, evidence=evidence)
     if quorum.voters % 2 == 0 and quorum.voters == len(cluster.voters):
         yield Finding(
             "even_size",

@@ -42,7 +42,7 @@ class Threshold(t.NamedTuple):
 
 
 class Skip(t.NamedTuple):
-    """A skipped member. `reason` follows the member's name in a sentence."""
+    """A member that is not defragmented. `reason` follows the member's name in a sentence."""
 
     member: Member
     reason: str

@@ -31,7 +31,7 @@ def event_count(histogram: Histogram) -> int:
 
 
 def count_slower_than(histogram: Histogram, seconds: float) -> int:
-    """Returns the number of events that took longer than `seconds`, rounded up to the bound of a bucket."""
+    """Returns the number of events that took longer than the first bucket bound of at least `seconds`."""
     all_events = event_count(histogram)
     fast_events = min((count for bound, count in histogram if bound >= seconds), default=all_events)
     return all_events - fast_events

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What maintenance from a timer adds to the rules of `maintain`.
+"""The rules for maintenance that runs from a systemd timer, in addition to those of the `maintain` playbook.
 
 Every host's timer plans for the whole cluster. It defragments only its own member, because it can see only that disk.
 """

@@ -152,7 +152,11 @@ def _group_by_cluster(pairs: t.Iterable[tuple[str, Evidence]]) -> tuple[HostedCl
 
 
 def _is_established(cluster: HostedCluster, candidates: t.Sequence[HostedCluster]) -> bool:
-    """Returns whether its hosts' history names the cluster, or no candidate has a better claim to be current."""
+    """Returns whether a running cluster can be trusted to be the current one among the candidates.
+
+    The cluster ID that its hosts have recorded decides, if that names a candidate. Otherwise, the cluster is trusted
+    unless another candidate has more hosts and is not known to be empty.
+    """
     recorded_ids = {host.recorded_id for host in cluster.hosts}
     if cluster.cluster_id in recorded_ids:
         return True

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the notable groups of deletions in the writes since a backup, and the writes to selected keys."""
+"""Searches the writes since a backup for deletions that may be accidents, and for writes to the selected keys."""
 
 from __future__ import annotations
 

@@ -15,11 +15,11 @@ import typing as t
 
 from .writes import Deletion
 
-# From this many requests on, deletions are a series and not a coincidence.
+# The number of requests from which deletions are a series and not a coincidence.
 SERIES = 10
-# Fewer deletions belong together only if no more than this time passes between them.
+# The longest time between deletions that belong together, if they are too few for a series.
 NEAR = 20
-# In entries. A key that has existed for less is more likely to be temporary.
+# The lifetime, in Raft entries, below which a key is likely to be temporary.
 SHORT_LIFE = 1000
 # How many times faster a series must be to count as a new burst: after a few deletions, and after another series.
 _SPEEDUP_AFTER_FEW = 10
@@ -37,7 +37,13 @@ Deletions = t.List[Deletion]
 
 
 class Burst:
-    """Deletions that belong together. `start` and `end` are the times at which the first and the last one began."""
+    """Deletions that follow each other closely, and appear to have one cause.
+
+    begun: the Raft entry at which the first deletion began.
+    created: the last Raft entry that created one of the deleted keys.
+    start, end: the times at which the first and the last deletion began.
+    is_routine: the client regularly deletes keys like this.
+    """
 
     def __init__(self, deletions: t.Sequence[Deletion]) -> None:
         self.deletions = list(deletions)

@@ -22,7 +22,7 @@ _NAMED_KEYS = 3
 class Group(t.NamedTuple):
     """A summary of the deletions that one client command has caused."""
 
-    # The first entry that belongs to it, or 0 if that precedes the backup.
+    # The first Raft entry of the command, or 0 if that precedes the backup.
     begun: int
     last_entry: int
     user: str
@@ -30,7 +30,7 @@ class Group(t.NamedTuple):
     targets: tuple[Target, ...]
     # Wide patterns with which a user can select the group.
     areas: frozenset[str]
-    # The higher it is, the more the group looks like an accident.
+    # How much the group looks like an accident.
     score: float
     is_selected: bool
     # The keys that were written between `begun` and their deletion, and those whose deletion has not finished.
@@ -118,7 +118,7 @@ def _widest_pattern(deletion: Deletion) -> str:
 
 
 def _inexact_ranges(deletions: list[Deletion]) -> tuple[str, ...]:
-    """Describes the first ranges that no pattern expresses exactly."""
+    """Describes the first few deleted key ranges that are not prefixes, and so have no exact pattern."""
     ranges = [deletion for deletion in deletions if deletion.range_end not in (b"", prefix_end(deletion.key))]
     return tuple(_count_deletions(ranges)["names"])
 

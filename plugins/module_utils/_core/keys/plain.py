@@ -13,7 +13,7 @@ from .bursts import NEAR, SERIES, Burst
 from .patterns import covering_prefix
 from .writes import Deletion
 
-# In entries. A script may pause between its batches.
+# The longest pause within a burst, in Raft entries. A script may pause between its batches.
 _MAX_PAUSE = 1000
 _MAX_DEPTH = 8
 _SEPARATOR = re.compile(rb"(?<=[^/:])[/:]")
@@ -52,7 +52,7 @@ def divide(deletions: list[Deletion]) -> list[Burst]:
 
 
 def _is_temporary(burst: Burst) -> bool:
-    """Returns whether the burst has one key that was just created, as a lock has."""
+    """Returns whether the burst deletes only one key that was just created, such as a lock."""
     return burst.key_count == 1 and burst.longest_lifetime <= NEAR
 
 

@@ -41,7 +41,7 @@ class Ranking:
             self._hide_surplus()
 
     def result(self) -> tuple[list[Group], HiddenData]:
-        """Returns the highest ranked groups in that order and then the latest ones, and a summary of the others."""
+        """Returns the groups of deletions to list (the most suspicious, then the latest), and a summary of the rest."""
         self._hide_surplus()
         areas = list(self._hidden_areas)
         hidden: HiddenData = {

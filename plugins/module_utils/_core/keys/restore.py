@@ -23,22 +23,22 @@ CREATE = "create"
 OVERWRITE = "overwrite"
 SAME = "same"
 DIFFERENT = "different"
-# It differs, because the cluster has marked the object for deletion.
+# The key differs, because the cluster has marked the object for deletion.
 TERMINATING = "terminating"
 LEASE_GONE = "lease_gone"
-# A client has written it since the plan, so it is left alone.
+# A client has written the key since the plan, so it is left alone.
 CHANGED_SINCE_PLAN = "changed_since_plan"
-# It was restored, and a client has already changed or deleted it.
+# The key was restored, and a client has already changed or deleted it.
 CHANGED_AGAIN = "changed_again"
 TOO_LARGE = "too_large"
-# Some seconds after the restore, a client has deleted it, which may be its job.
+# Some seconds after the restore, a client has deleted the key, which may be that client's job.
 GONE = "gone"
-# Likewise for a Kubernetes object that no controller brings back.
+# Like GONE, for a Kubernetes object that no controller brings back.
 OBJECT_LOST = "object_lost"
 
 SHOWN_NAMES = 10
 _NAMES_IN_SENTENCE = 3
-# The revision, the record's other fields and its element in a page.
+# The overhead of a stored key: its revision, its other fields and its element in a page.
 _RECORD_BYTES = 64
 # A page may stay half empty.
 _PAGE_FACTOR = 2
@@ -47,7 +47,7 @@ _REQUEST_BYTES = 1536 * 1024
 
 
 class Record(t.NamedTuple):
-    """A key of the backup. It is written only while the cluster has it at `mod_revision`, which is 0 if missing."""
+    """A key to restore. It is written only if its `mod_revision` in the cluster still matches; 0 means missing."""
 
     key: bytes
     value: bytes
@@ -141,7 +141,7 @@ def no_keys_selected(patterns: t.Sequence[str]) -> Refusal:
 
 
 def check_source(source: Source, cluster: Cluster) -> Refusal | None:
-    """Requires a backup from this cluster's own past."""
+    """Refuses a backup that is not from the running cluster's own past."""
     cluster_id = hex_id(cluster.cluster_id)
     revision = max(status.revision for status in cluster.statuses)
     member_ids = {hex_id(member.member_id) for member in cluster.members}
@@ -166,7 +166,7 @@ def check_source(source: Source, cluster: Cluster) -> Refusal | None:
 
 
 def check_alarms(cluster: Cluster) -> Refusal | None:
-    """Requires a cluster that accepts writes."""
+    """Refuses if a CORRUPT or NOSPACE alarm keeps the cluster from accepting writes."""
     if has_alarm(cluster, CORRUPT):
         step = advise("Find the damaged member ({}), and repair it first.", terms.playbook("status"))
         return Refusal(codes.MEMBER_CORRUPT, "the cluster has a CORRUPT alarm, and rejects reads and writes", step)

@@ -83,7 +83,7 @@ class Window:
             self._deletions += kept
 
     def _group_of(self, burst: Burst) -> Group:
-        """Summarizes the burst, together with the earlier parts that it continues."""
+        """Returns the summary of a burst of deletions, merged with its earlier parts that have left the buffer."""
         heads = [self._heads.pop(place) for place in map(_entry_and_key, burst.deletions) if place in self._heads]
         burst.begun = min([burst.begun, *(head.begun for head in heads)])
         group = self._summarize(burst)

@@ -29,9 +29,9 @@ class Write(t.NamedTuple):
 
 @dataclass(eq=False)
 class Mark:
-    """A put that asks a client to delete a key and its contents. Unless `is_certain`, it may be any other update.
+    """A put that marks a Kubernetes object for deletion. Unless `is_certain`, it may be any other update.
 
-    `entry` is 0 if it precedes the backup.
+    `entry` is its Raft index, or 0 if it precedes the backup.
     """
 
     key: bytes

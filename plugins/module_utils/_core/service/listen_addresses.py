@@ -61,7 +61,8 @@ def listen_addresses(settings: t.Mapping[str, str]) -> list[ListenAddress]:
         for url in filter(None, map(URL.match, value.split(","))):
             if url["scheme"].lower() in ("http", "https") and url["port"] and bind_ip(url["host"]):
                 # Only client URLs share a socket between http and https.
-                key = (name, url["address"], "" if name == _CLIENTS else url["scheme"])
+                scheme = "" if name == _CLIENTS else url["scheme"]
+                key = (name, url["address"], scheme)
                 sockets[key] = ListenAddress(bind_ip(url["host"]), int(url["port"]), url.string, name)
     reuses_ports = is_on(settings.get("ETCD_SOCKET_REUSE_PORT", ""))
     for first, second in itertools.combinations(sockets.values(), 2):

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Preflight failures, and the role variables that cause them."""
+"""Reports problems in a member's new configuration before it is applied, and names the role variables to correct."""
 
 from __future__ import annotations
 

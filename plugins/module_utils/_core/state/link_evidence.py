@@ -84,7 +84,10 @@ def recent_sender_ids(history: History, member_id: int) -> set[int]:
 
 
 def links_between(cluster: Cluster, history: History, member_ids: t.Sequence[int]) -> tuple[Link, ...]:
-    """Returns the state of the peer link from each of these members that follows the leader to each that runs."""
+    """Returns the states of the peer connections among these members, according to the recent metrics.
+
+    A connection is included only if its source follows the leader, and its target is running.
+    """
     return tuple(
         _assess_link(cluster, history, source, target)
         for source, target in itertools.permutations(member_ids, 2)
@@ -159,11 +162,8 @@ def _current_series(history: History, source: int, target: int) -> History:
         if source not in reading.counters:
             # One failed request for the metrics does not discard the earlier readings.
             continue
-        if (
-            newest_first
-            and reading.peer_counters(source, target).is_active
-            != newest_first[0].peer_counters(source, target).is_active
-        ):
+        is_active = reading.peer_counters(source, target).is_active
+        if newest_first and is_active != newest_first[0].peer_counters(source, target).is_active:
             break
         newest_first.append(reading)
     return tuple(reversed(newest_first))

@@ -217,7 +217,8 @@ def _symptom(cluster: Cluster, member: Member) -> Diagnosis | None:
     status = cluster.status_of(member.member_id)
     if status is None:
         error = cluster.status_error_of(member.member_id)
-        return Diagnosis(UNRESPONSIVE, error.message if error else "was not queried")
+        reason = error.message if error else "was not queried"
+        return Diagnosis(UNRESPONSIVE, reason)
     if status.cluster_id != cluster.cluster_id:
         return Diagnosis(FOREIGN, f"belongs to another cluster ({status.cluster_id:x})")
     if not status.leader_id:

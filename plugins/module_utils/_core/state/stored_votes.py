@@ -31,7 +31,7 @@ class VoteEvidence(t.NamedTuple):
 
     @property
     def is_lost(self) -> bool:
-        """Whether the member must be rebuilt: it takes itself for a learner, or more members do than count its vote."""
+        """Whether the member must be rebuilt: it is a learner to itself, or to more members than count its vote."""
         return self.member_id in self.lost_on or len(self.lost_on) > len(self.kept_on)
 
     def is_kept_by_majority(self, voter_ids: t.Collection[str]) -> bool:

@@ -47,7 +47,8 @@ def utc_text(seconds: float) -> str:
 
 def _month_lengths(year: int) -> tuple[int, ...]:
     is_leap_year = year % 4 == 0 and (year % 100 != 0 or year % 400 == 0)
-    return 31, 29 if is_leap_year else 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31
+    february = 29 if is_leap_year else 28
+    return 31, february, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31
 
 
 def _days_since_epoch(year: int, month: int, day: int) -> int:

@@ -35,9 +35,8 @@ def transfers_of(cluster: Cluster, history: History) -> tuple[Transfer, ...]:
             continue
         counters = history[-1].peer_counters(leader_id, member.member_id)
         is_connected = counters.is_active or member.member_id in sender_ids
-        has_just_failed = (
-            counters.failed_snapshots > first_reading.peer_counters(leader_id, member.member_id).failed_snapshots
-        )
+        first_counters = first_reading.peer_counters(leader_id, member.member_id)
+        has_just_failed = counters.failed_snapshots > first_counters.failed_snapshots
         is_reached = is_connected and member.member_id not in unreached_ids
         is_in_flight = counters.is_sending_snapshot and is_reached and not has_just_failed
         is_probed = counters.probe_seconds > 0

@@ -36,7 +36,7 @@ def is_pre_release(text: str) -> bool:
 
 
 def is_same_release(text: str, release: str) -> bool:
-    """Compares versions, ignoring vendor suffixes as in `3.5.21+vendor`. A pre-release matches only itself."""
+    """Returns whether two versions match, ignoring a suffix as in `3.5.21+vendor`. A pre-release must be equal."""
     if is_pre_release(text) or is_pre_release(release):
         return text == release
     version = parse(text)
@@ -249,7 +249,7 @@ class UpgradeRequirements:
 
     @property
     def unreadable(self) -> str:
-        """Describes the WAL entries on which the new version panics; empty if there are none."""
+        """A description of the WAL entries on which the new version panics; empty if there are none."""
         if self.v2_requests_panic:
             return "log entries in the 3.5 format"
         return "v2 API requests" if self.v2_keys_panic else ""
@@ -316,6 +316,6 @@ def _parse_and_sort(texts: t.Iterable[str]) -> list[tuple[Version, str]]:
 
 
 def may_have_v2_keys(version: str | None) -> bool:
-    """Returns whether the etcd version is unknown or older than 3.6, which does not start with v2 keys."""
+    """Returns whether an etcd version may store v2 keys: it is unknown, or before 3.6, which cannot start with them."""
     minor = minor_of(version or "")
     return minor is None or minor < (3, 6)

@@ -23,7 +23,7 @@ from .layout import CLAIMS, NAMESPACES, Layout, ObjectKey
 _MAX_PAUSE = 10 * SECOND
 # Finalizers and grace periods delay a cascade. After this time, a deletion is more likely another command.
 _MAX_FINALIZATION = 120 * SECOND
-# Where the deletion of a resource causes others outside its namespace.
+# For each resource, the other resources or namespaces in which deleting one of its objects causes further deletions.
 _CONSEQUENCES = {
     CLAIMS: (b"persistentvolumes/", b"volumeattachments/"),
     b"services/specs/": (b"ipaddresses/",),
@@ -32,7 +32,10 @@ _CONSEQUENCES = {
 
 
 class _Cascade:
-    """A command, with the places and the time in which it may cause further deletions."""
+    """The Kubernetes objects that one command has deleted, and where and until when that may cause more deletions.
+
+    A place is a namespace, or a cluster-scoped resource. `is_derived` means that controllers manage all the objects.
+    """
 
     def __init__(self, burst: Burst, layout: Layout) -> None:
         self.burst = burst
@@ -43,6 +46,7 @@ class _Cascade:
         self._affected = {place for parts in objects for place in _affected_places(parts)}
 
     def explains(self, cascade: _Cascade) -> bool:
+        """Returns whether the deletions in `cascade` appear to be Kubernetes' reaction to this command."""
         if not cascade._places <= self._affected:
             return False
         if cascade.burst.end > self.deadline + len(cascade.burst.deletions) * SECOND:
@@ -54,6 +58,7 @@ class _Cascade:
         return self.burst.coexisted_with(cascade.burst)
 
     def absorb(self, cascade: _Cascade) -> None:
+        """Adds the deletions that this command has caused. Unless controllers manage them, they may cause more."""
         self.burst.absorb(cascade.burst)
         if not cascade.is_derived:
             self.deadline = max(self.deadline, cascade.deadline)
@@ -61,11 +66,13 @@ class _Cascade:
 
 
 class Cascades:
+    """The rules that group deleted Kubernetes objects by the command that has caused their deletion."""
+
     def __init__(self, layout: Layout) -> None:
         self._layout = layout
 
     def divide(self, deletions: list[Deletion]) -> list[Burst]:
-        """Puts each deletion into one burst."""
+        """Divides the deletions into bursts: the routine ones, and one for each command with all its consequences."""
         routine = []
         derived = []
         primary = []
@@ -81,9 +88,9 @@ class Cascades:
         return routine + unexplained + [cascade.burst for cascade in cascades if not cascade.is_derived]
 
     def summarize(self, burst: Burst) -> Group:
-        """Returns the group, with the patterns of each deleted container instead of those of its objects."""
+        """Summarizes a command's deletions. A deleted container (a namespace or CRD) stands for all its objects."""
         group = summarize(burst)
-        causes = filter(None, map(_cause, burst.deletions))
+        causes = filter(None, map(_certain_cause, burst.deletions))
         containers = {cause.key: self._layout.parts(cause.key) for cause in causes}
         targets = [Target(pattern) for parts in containers.values() for pattern in self._layout.patterns(parts)]
         namespaces = set()
@@ -96,7 +103,7 @@ class Cascades:
 
         score = group.score
         if containers:
-            # It is notable even if it was almost empty.
+            # A deleted container is notable even if it was almost empty.
             score = group.key_count + SERIES
         elif self._is_derived(burst):
             score *= UNREMARKABLE
@@ -110,15 +117,15 @@ class Cascades:
         )
 
     def _bursts(self, deletions: list[Deletion]) -> t.Iterator[Burst]:
-        """Yields a burst for each deleted container, and the bursts of each other resource in each namespace."""
+        """Yields one burst for each deleted namespace or CRD, then the other deletions by resource and namespace."""
         by_cause = defaultdict(list)
         by_prefix = defaultdict(list)
         for deletion in deletions:
-            cause = _cause(deletion)
+            cause = _certain_cause(deletion)
             if cause is None:
                 by_prefix[deletion.prefixes[0]].append(deletion)
             elif self._layout.parts(deletion.key).is_derived:
-                # An earlier part of the same command may have caused its creation.
+                # An earlier part of the same command may have caused the object's creation.
                 by_cause[cause].append(deletion._replace(created=0, written=0).begun_by(cause))
             else:
                 by_cause[cause].append(deletion.begun_by(cause))
@@ -127,16 +134,17 @@ class Cascades:
             yield from bursts.divide(similar, _MAX_PAUSE)
 
     def _is_derived(self, burst: Burst) -> bool:
+        """Returns whether the burst has deleted only objects that controllers usually manage, such as Pods."""
         return all(self._layout.parts(deletion.key).is_derived for deletion in burst.deletions)
 
 
 def _join_consequences(cascades: list[_Cascade]) -> list[_Cascade]:
-    """Adds each cascade to the latest running one that explains it, and returns those that remain."""
+    """Merges each set of deletions into the latest command that can have caused it, and returns the unmerged sets."""
     remaining = []
     running: list[_Cascade] = []
-    for cascade in sorted(cascades, key=_order):
+    for cascade in sorted(cascades, key=_start_order):
         start = cascade.burst.start
-        # `_order` delays some cascades by NEAR.
+        # `_start_order` delays some cascades by NEAR.
         running = [earlier for earlier in running if start <= earlier.deadline + NEAR]
         causes = [earlier for earlier in running if start <= earlier.deadline and earlier.explains(cascade)]
         if causes:
@@ -148,24 +156,28 @@ def _join_consequences(cascades: list[_Cascade]) -> list[_Cascade]:
     return remaining
 
 
-def _order(cascade: _Cascade) -> tuple[float, bool]:
-    """Sorts derived objects after a command that begins just after them: `kubectl delete all` deletes Pods first."""
+def _start_order(cascade: _Cascade) -> tuple[float, bool]:
+    """Returns a key that sorts sets of deletions by their start, but puts controller-managed objects a little later."""
     if cascade.is_derived:
+        # Their command may seem to begin just after them: `kubectl delete all` deletes Pods first.
         return cascade.burst.start + NEAR, True
     return cascade.burst.start, False
 
 
-def _cause(deletion: Deletion) -> Mark | None:
+def _certain_cause(deletion: Deletion) -> Mark | None:
+    """Returns the put that marked the deleted object's namespace or CRD for deletion, or None if none is certain."""
     if deletion.cause and deletion.cause.is_certain:
         return deletion.cause
     return None
 
 
 def _finalization_end(deletion: Deletion) -> float:
+    """Returns when an object's finalizers ended, up to a limit. If they have not ended, returns when they began."""
     if deletion.is_pending:
         return deletion.time
     return min(deletion.removal_time, deletion.time + _MAX_FINALIZATION)
 
 
 def _affected_places(parts: ObjectKey) -> tuple[bytes, ...]:
+    """Returns the namespaces and cluster-scoped resources in which deleting this object may cause more deletions."""
     return (parts.namespace, *_CONSEQUENCES.get(parts.resource, ()))

@@ -16,12 +16,15 @@ _ENTRY = SECOND / 20
 
 
 class Clock:
+    """An estimate of the time in a WAL, from kube-controller-manager's lease renewals. One second is SECOND units."""
+
     def __init__(self) -> None:
         self._lease = b""
         self._renewal_time = 0.0
         self._counts_from = 0
 
     def renew(self, lease: bytes, entry: int) -> None:
+        """Advances the clock by one renewal interval, for a put to the key `lease` in this Raft entry."""
         # Several Kubernetes clusters may share one etcd.
         if lease != self._lease and entry < self._counts_from:
             return
@@ -30,5 +33,5 @@ class Clock:
         self._counts_from = entry + _MAX_SILENCE
 
     def time_of(self, entry: int) -> float:
-        """Returns the time of an entry after the last renewal."""
+        """Returns the estimated time of a Raft entry, which must not precede the last lease renewal."""
         return self._renewal_time + _ENTRY * max(0, entry - self._counts_from)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether Kubernetes would delete restored objects again.
+"""Decides whether Kubernetes would delete restored objects again.
 
 The garbage collector in kube-controller-manager remembers the UIDs of deleted owners until its process ends, and
 deletes their dependents without asking the API server (`absentOwnerCache` in pkg/controller/garbagecollector). Each
@@ -40,7 +40,12 @@ AFTER_LOSS = (
 
 
 class Collectors:
-    """Notes who held the lease while the selected keys of the source were deleted. `holders` is by root."""
+    """A search of the WAL for the kube-controller-manager processes that saw the deletion of the keys to restore.
+
+    holders: the current holder of the manager's lease, by the key prefix of each Kubernetes cluster.
+    source_entry: the Raft entry from which the keys are restored. Only later writes count.
+    found: the result, which has the holder at the time of each deletion.
+    """
 
     def __init__(self, holders: t.Mapping[bytes, str], selection: Selection, source_entry: int) -> None:
         self.holders = dict(holders)
@@ -51,6 +56,7 @@ class Collectors:
         self._is_in_source: Recent[bytes, bool] = Recent()
 
     def add(self, write: Write) -> None:
+        """Records the current lease holder if the write deletes a key to restore, or marks it for deletion."""
         if write.entry <= self._source_entry or not self._selection.may_overlap(write.key, write.range_end):
             return
         is_creation = write.is_put and not write.is_update
@@ -67,14 +73,21 @@ class Collectors:
 
 
 def needs_collectors(owned: OwnedData) -> bool:
-    """Returns whether the holder has changed since the source, which may have been before the deletion."""
+    """Returns whether the WAL must be searched for the kube-controller-manager processes that saw the deletion.
+
+    That is so if the lease has a new holder since the backup, because the change may have preceded the deletion.
+    """
     return owned["holder"] not in (UNKNOWN, owned["source_holder"])
 
 
 def review(
     owned: t.Sequence[OwnedData], collectors: t.Collection[str], accept: t.Container[str]
 ) -> Refusal | list[str]:
-    """Refuses if the process that saw the deletion holds the lease. Returns warnings unless another one is proven."""
+    """Refuses to restore objects with owners if the kube-controller-manager that saw their deletion is still active.
+
+    Otherwise returns warnings, which are empty if a restart is proven. `collectors` has the holders of the manager's
+    lease during the deletion, and `accept` the refusal codes to override.
+    """
     warnings = []
     for objects in owned:
         holder = objects["holder"]
@@ -85,9 +98,9 @@ def review(
             warnings.append(f"Accepted {refusal.code}: {refusal.message}.")
         elif not collectors or UNKNOWN in (holder, *collectors):
             warnings.append(
-                f"{describe_key_count(objects['keys'])} may have owners, and it is unknown whether kube-controller-manager has "
-                "restarted since the deletion. If it has not, its garbage collector may delete them again. In that "
-                "case, restart it and run this again."
+                f"{describe_key_count(objects['keys'])} may have owners, and it is unknown whether "
+                "kube-controller-manager has restarted since the deletion. If it has not, its garbage collector may "
+                "delete them again. In that case, restart it and run this again."
             )
     return warnings
 
@@ -95,9 +108,9 @@ def review(
 def _not_restarted(owned: OwnedData) -> Refusal:
     return Refusal(
         codes.WOULD_BE_GARBAGE_COLLECTED,
-        f"{describe_key_count(owned['keys'])} may have owners, and kube-controller-manager has not restarted since the deletion: "
-        f"{printable(owned['holder'].encode())} still holds its lease. Its garbage collector remembers deleted "
-        "owners, and would delete their dependents again",
+        f"{describe_key_count(owned['keys'])} may have owners, and kube-controller-manager has not restarted since "
+        f"the deletion: {printable(owned['holder'].encode())} still holds its lease. Its garbage collector remembers "
+        "deleted owners, and would delete their dependents again",
         in_order(
             f"{_RESTART} {_WAIT}",
             advise(
@@ -109,7 +122,7 @@ def _not_restarted(owned: OwnedData) -> Refusal:
 
 
 def still_terminating(key: bytes, container: ObjectKey, is_selected: bool) -> Refusal:
-    """Returns the refusal for a container that the plan would leave marked for deletion."""
+    """Returns the refusal to restore objects whose namespace or CRD, stored at `key`, stays marked for deletion."""
     selection = "" if is_selected else f"add {exact_pattern(key)} to etcd_cluster_restore_keys, and "
     return Refusal(
         codes.DELETION_IN_PROGRESS,
@@ -124,6 +137,7 @@ def still_terminating(key: bytes, container: ObjectKey, is_selected: bool) -> Re
 
 
 def terminating_in_source(container: ObjectKey) -> Refusal:
+    """Returns the refusal to restore a namespace or CRD that is already marked for deletion in the backup."""
     return Refusal(
         codes.DELETION_IN_PROGRESS,
         f"the source has the {container.label} as marked for deletion, so Kubernetes would delete it again",
@@ -132,4 +146,5 @@ def terminating_in_source(container: ObjectKey) -> Refusal:
 
 
 def missing_namespace(container: ObjectKey) -> str:
+    """Returns the warning for restoring objects into a namespace that does not exist."""
     return f"The {container.label} does not exist and is not selected. Restore it too, or its objects will not work."

@@ -18,10 +18,10 @@ from ..patterns import exact_pattern, printable
 NAMESPACES = b"namespaces/"
 DEFINITIONS = b"apiextensions.k8s.io/customresourcedefinitions/"
 CLAIMS = b"persistentvolumeclaims/"
-# Below a root. The active kube-controller-manager renews it every two seconds.
+# The key of the lease that the active kube-controller-manager renews every two seconds, relative to a root.
 MANAGER_LEASE = b"leases/kube-system/kube-controller-manager"
 
-# Controllers create, replace and delete these as a matter of routine.
+# The resources whose objects controllers create, replace and delete as a matter of routine.
 _DERIVED_RESOURCES = frozenset(
     (
         b"certificatesigningrequests/",
@@ -46,7 +46,10 @@ _MAX_ROOTS = 100
 
 
 class ObjectKey(t.NamedTuple):
-    """The parts of a key. `root` and `resource` end with a slash, and `namespace` may be empty."""
+    """The parts of the etcd key of a Kubernetes object.
+
+    `root` is the API server's `--etcd-prefix`. It and `resource` end with a slash, and `namespace` may be empty.
+    """
 
     root: bytes
     resource: bytes
@@ -55,6 +58,7 @@ class ObjectKey(t.NamedTuple):
 
     @property
     def is_container(self) -> bool:
+        """Whether the object is a namespace or a CRD, whose deletion removes other objects too."""
         return self.resource in (NAMESPACES, DEFINITIONS) and not self.namespace
 
     @property
@@ -64,7 +68,7 @@ class ObjectKey(t.NamedTuple):
 
     @property
     def prefixes(self) -> tuple[bytes, ...]:
-        """The prefixes of the resource in this namespace, and in all namespaces."""
+        """The key prefixes of the object's resource: in its namespace if it has one, and in the whole cluster."""
         everywhere = self.root + self.resource
         if not self.namespace:
             return (everywhere,)
@@ -72,7 +76,7 @@ class ObjectKey(t.NamedTuple):
 
     @property
     def containers(self) -> list[bytes]:
-        """The keys of the containers whose deletion would remove the object, including its own."""
+        """The keys of the namespace and CRD whose deletion would remove the object; its own key if it is either."""
         if self.is_container:
             return [self.root + self.resource + self.name]
         keys = []
@@ -85,30 +89,31 @@ class ObjectKey(t.NamedTuple):
 
     @property
     def label(self) -> str:
-        """The kind and the name of a container."""
+        """The kind and the name of a namespace or CRD, for messages."""
         kind = "namespace" if self.resource == NAMESPACES else "CustomResourceDefinition"
         return f"{kind} {printable(self.name)}"
 
 
 def may_be_container(key: bytes) -> bool:
+    """Returns whether a key may be that of a namespace or CRD, without parsing it."""
     return NAMESPACES in key or DEFINITIONS in key
 
 
 class Layout:
-    """Learns the API servers' `--etcd-prefix` and the resources from the keys."""
+    """A parser for the keys of Kubernetes objects, which learns the resources and `roots` (each `--etcd-prefix`)."""
 
     def __init__(self, roots: t.Iterable[bytes] = ()) -> None:
         self.roots = {_DEFAULT_ROOT, *roots}
         self._resources: Recent[tuple[bytes, bytes], None] = Recent()
 
     def add_object(self, key: bytes) -> None:
-        """Learns the root from a key whose value is a Kubernetes object, if that is a namespace."""
+        """Learns an API server's key prefix from the key of a Kubernetes object, if the object is a namespace."""
         match = NAMESPACES in key and _NAMESPACE_KEY.fullmatch(key)
         if match and len(self.roots) < _MAX_ROOTS and not self._root_of(key):
             self.roots.add(match[1])
 
     def parse(self, key: bytes) -> ObjectKey | None:
-        """Returns the parts of an object's key, or None for another key."""
+        """Returns the parts of a Kubernetes object's key, and remembers its resource. None for any other key."""
         root = self._root_of(key)
         match = root and _OBJECT.fullmatch(key, len(root))
         if not match:
@@ -117,11 +122,11 @@ class Layout:
         return ObjectKey(root, match[1], match[2] or b"", match[3])
 
     def parts(self, key: bytes) -> ObjectKey:
-        """Returns the parts of a key that is known to be that of an object."""
+        """Returns the parts of a key that is known to belong to a Kubernetes object."""
         return t.cast(ObjectKey, self.parse(key))
 
     def patterns(self, container: ObjectKey) -> list[str]:
-        """Returns the patterns for a container and its objects."""
+        """Returns the key patterns that select a namespace or CRD, and all objects that belong to it."""
         root = exact_pattern(container.root)
         name = exact_pattern(container.name)
         own = f"{root}{exact_pattern(container.resource)}{name}"
@@ -137,4 +142,5 @@ class Layout:
         return [own, f"{root}*/{name}/*"]
 
     def _root_of(self, key: bytes) -> bytes:
+        """Returns the longest known `--etcd-prefix` with which the key begins; empty if there is none."""
         return max(filter(key.startswith, self.roots), default=b"")

@@ -19,7 +19,7 @@ from ..writes import Deletion, Mark, Write
 from .clock import SECOND, Clock
 from .layout import MANAGER_LEASE, Layout, ObjectKey
 
-# They have no status and rarely a finalizer, so an update is a change of their data.
+# The resources that have no status and rarely a finalizer, so that an update is a change of their data.
 _DATA_ONLY = (b"secrets/", b"configmaps/")
 # The time in which a controller begins to empty a marked container.
 _MAX_DELAY = 60 * SECOND
@@ -27,7 +27,7 @@ _MAX_DELAY = 60 * SECOND
 
 @dataclass
 class _Container:
-    """A container that is or may be marked, and what has happened to its objects since."""
+    """A namespace or CRD that is or may be marked for deletion, and what has happened to its objects since."""
 
     mark: Mark
     has_deletions: bool = False
@@ -35,7 +35,10 @@ class _Container:
 
 
 class Marks:
-    """Follows the marked objects. `marked` has the containers that the backup already shows as such."""
+    """The Kubernetes objects that are or may be marked for deletion, tracked while a WAL is read.
+
+    `marked` has the keys of the namespaces and CRDs that are already marked in the backup.
+    """
 
     def __init__(self, layout: Layout, marked: t.Iterable[bytes]) -> None:
         self._layout = layout
@@ -48,6 +51,7 @@ class Marks:
             self._containers.store(key, _Container(Mark(key, 0, 0, is_certain=True)))
 
     def put(self, write: Write, is_new: bool) -> None:
+        """Records whether a put may mark a Kubernetes object for deletion. `is_new` means that it creates the key."""
         if write.is_object:
             self._layout.add_object(write.key)
         parts = self._layout.parse(write.key)
@@ -69,7 +73,10 @@ class Marks:
             self._note_put(parts, mark.time, is_new)
 
     def delete(self, deletion: Deletion) -> Deletion:
-        """Returns the deletion of an object with its time, its beginning and its cause."""
+        """Records the deletion of a Kubernetes object, and returns it with its times and its cause filled in.
+
+        The deletion begins with the put that marked the object. Its cause is the mark on its namespace or CRD, if any.
+        """
         parts = self._layout.parts(deletion.key)
         now = self._clock.time_of(deletion.entry)
         deletion = deletion._replace(time=now, removal_time=now, prefixes=parts.prefixes)
@@ -111,22 +118,26 @@ class Marks:
         self._unfinished.items.pop(key, None)
 
     def _object_mark(self, key: bytes, now: float) -> Mark | None:
+        """Returns the put that marked an object for deletion, or None. An uncertain mark counts only while recent."""
         mark = self._objects.items.get(key)
         if mark and (mark.is_certain or now - mark.time <= NEAR):
             return mark
         return None
 
     def _marked_containers(self, parts: ObjectKey, now: float) -> t.Iterator[_Container]:
+        """Yields the object's namespace and CRD, if they are or may be in the course of being deleted."""
         for container in filter(None, map(self._containers.items.get, parts.containers)):
             if container.mark.is_certain or container.has_deletions or now - container.mark.time <= _MAX_DELAY:
                 yield container
 
     def _mark_container(self, mark: Mark) -> None:
+        """Records a put as the start of the deletion of a namespace or CRD, unless that has already started."""
         container = self._containers.items.get(mark.key)
         if container is None or not _is_status_update(container, mark.time):
             self._containers.store(mark.key, _Container(mark))
 
     def _note_put(self, parts: ObjectKey, now: float, is_new: bool) -> None:
+        """Records a put to an object, which may disprove that its namespace or CRD is being deleted."""
         for container in self._marked_containers(parts, now):
             container.has_puts = True
             # A marked container accepts no new objects, apart from requests that were already under way.
@@ -136,13 +147,14 @@ class Marks:
 
 
 def _may_be_marked(write: Write, parts: ObjectKey, is_new: bool) -> bool:
+    """Returns whether a put marks an object for deletion or, if its value is encrypted, could do so."""
     if write.is_terminating is not None:
         return write.is_terminating
     return write.is_update and not is_new and parts.resource not in _DATA_ONLY
 
 
 def _is_status_update(container: _Container, now: float) -> bool:
-    """Returns whether another put to the container continues its deletion."""
+    """Returns whether a further put to a namespace or CRD continues its deletion, rather than begins it."""
     if container.mark.is_certain or container.has_deletions:
         return True
     return now - container.mark.time <= NEAR and not container.has_puts

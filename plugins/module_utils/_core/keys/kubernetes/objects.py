@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The order in which restored Kubernetes objects are written, and whether they have stayed."""
+"""Orders the Kubernetes objects of a restore, and checks afterward that Kubernetes has not deleted them again."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ _CONTAINERS_FIRST = -2
 _CLAIMS_NEXT = -1
 # An earlier restore gives many keys one revision. An encrypted object then follows those that may own it.
 _AFTER_EVERY_UID = "~"
-# The API server registers one itself when a CustomResourceDefinition returns.
+# The API server registers an APIService itself when a CustomResourceDefinition returns.
 _API_SERVICES = b"apiregistration.k8s.io/apiservices/"
 
 
 class Metadata(t.NamedTuple):
-    """`owners` has UIDs. Nothing else is known about an encrypted object."""
+    """The metadata of a Kubernetes object. `owners` has UIDs. If it `is_encrypted`, the other fields are unknown."""
 
     uid: str = ""
     owners: tuple[str, ...] = ()
@@ -35,7 +35,7 @@ class Metadata(t.NamedTuple):
 
 
 class WriteOrder:
-    """Sorts by creation, except where a controller would act on an incomplete state.
+    """The order in which to restore Kubernetes objects: by creation, unless a controller would act on a partial state.
 
     The garbage collector deletes a dependent that precedes its owner, which may be the younger of the two. An owner
     replaces a dependent that is late. So dependents follow their owners directly.
@@ -47,6 +47,7 @@ class WriteOrder:
         self._objects: dict[str, tuple[int, tuple[str, ...]]] = {}
 
     def add(self, key: bytes, parts: ObjectKey, metadata: Metadata, create_revision: int) -> None:
+        """Registers an object to restore. Namespaces and CRDs go first, followed by PersistentVolumeClaims."""
         if metadata.is_encrypted or len(self._objects) >= _MAX_OBJECTS:
             return
         position = create_revision
@@ -59,12 +60,13 @@ class WriteOrder:
         self._objects[metadata.uid] = (position, metadata.owners)
 
     def position(self, key: bytes, create_revision: int) -> tuple[int, str, int]:
-        """Returns the sort key: the position and the UID of the topmost owner, and the distance from it."""
+        """Returns an object's sort key: the position and UID of its topmost owner, and its depth below that owner."""
         if key not in self._uids:
             return create_revision, _AFTER_EVERY_UID, 0
         return self._position_of(self._uids[key], _MAX_OWNER_DEPTH)
 
     def _position_of(self, uid: str, remaining_depth: int) -> tuple[int, str, int]:
+        """Returns the sort key of an object, following at most `remaining_depth` levels of owner references."""
         position, owners = self._objects[uid]
         restored_owners = [owner for owner in owners if owner in self._objects]
         if not restored_owners or remaining_depth == 0:
@@ -74,7 +76,7 @@ class WriteOrder:
 
 
 def has_stayed(key: bytes, restored: Metadata, live: Metadata | None) -> bool:
-    """Returns whether the object is neither missing, marked for deletion, nor replaced by another of its name."""
+    """Returns whether a restored object is still there: not missing, marked for deletion, or replaced by a namesake."""
     if live is None or live.is_terminating:
         return False
     if _API_SERVICES in key:
