@@ -41,15 +41,15 @@ def always(step):
 @pytest.mark.parametrize(
     ("module", "name", "fault", "conditions", "requirement"),
     [
-        (outage, "_last_resort", always(LATER), [HEALTHY, UNSTARTED], DEAD_END),
-        (outage, "_last_resort", always(""), [HEALTHY, UNSTARTED], DEAD_END),
-        (repairs, "_retire", always(""), [HEALTHY, HEALTHY, LOST], DEAD_END),
-        (outage, "_last_resort", always(terms.RESTORE), [EMPTIED, HEALTHY], effects.DISCARDS),
-        (outage, "_restoration", always(terms.RESTORE), [EMPTIED, LOST], DEAD_END),
-        (repairs, "start", always(terms.playbook("deploy")), [HEALTHY, HEALTHY, STOPPED], effects.REFUSED),
-        (repairs, "start", start_the_first_host, [HEALTHY, HEALTHY, STOPPED], effects.STARTS_RUNNING),
-        (repairs, "rebuild", start_the_first_host, [DAMAGED, HEALTHY, HEALTHY], effects.FAILS),
-        (repairs, "start", drop_the_host, [HEALTHY, HEALTHY, STOPPED], CIRCLE),
+        (outage, "_last_resort_step", always(LATER), [HEALTHY, UNSTARTED], DEAD_END),
+        (outage, "_last_resort_step", always(""), [HEALTHY, UNSTARTED], DEAD_END),
+        (repairs, "_retire_step", always(""), [HEALTHY, HEALTHY, LOST], DEAD_END),
+        (outage, "_last_resort_step", always(terms.RESTORE), [EMPTIED, HEALTHY], effects.DISCARDS),
+        (outage, "_restore_step", always(terms.RESTORE), [EMPTIED, LOST], DEAD_END),
+        (repairs, "start_step", always(terms.playbook("deploy")), [HEALTHY, HEALTHY, STOPPED], effects.REFUSED),
+        (repairs, "start_step", start_the_first_host, [HEALTHY, HEALTHY, STOPPED], effects.STARTS_RUNNING),
+        (repairs, "rebuild_step", start_the_first_host, [DAMAGED, HEALTHY, HEALTHY], effects.FAILS),
+        (repairs, "start_step", drop_the_host, [HEALTHY, HEALTHY, STOPPED], CIRCLE),
     ],
 )
 def test_a_planted_fault_is_found(monkeypatch, module, name, fault, conditions, requirement):
