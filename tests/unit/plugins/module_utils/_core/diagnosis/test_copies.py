@@ -8,13 +8,16 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.copies import hosts_to_compare
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.copies import (
+    find_disagreement,
+    hosts_to_compare,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Copy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.sides import founding_member_ids
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import new_cluster
 
 from tests.support.next_steps import discards
-from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, ORIGINS, Incident
+from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, IN_USE, ORIGINS, Incident
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 
 HELD = "discovery failed: a2 found data inconsistency with peers"
@@ -120,3 +123,24 @@ def test_a_failed_hash_is_damage_only_if_the_file_shows_it(damage, codes):
 def test_the_databases_are_read_only_after_a_sign_of_a_difference():
     assert hosts_to_compare(Incident().down("h2", CRC).seen()) == []
     assert [one.name for one in hosts_to_compare(Incident().down("h2", HELD).emptied("h3").seen())] == ["n1", "n2"]
+
+
+def test_the_host_of_a_removed_member_is_no_voter_in_the_comparison():
+    incident = Incident().down("h3")
+    del incident.members["h3"]
+    difference = find_disagreement(incident.seen(copies=copies(RIGHT, WRONG)))
+    assert (difference.sides, difference.wrong) == ([["n1"], ["n2"]], [])
+    assert [line.partition(":")[0] for line in difference.evidence] == ["n1", "n2"]
+
+
+def test_the_wrong_member_is_not_rebuilt_while_another_cannot_start():
+    incident = Incident().down("h2", HELD).down("h3", IN_USE)
+    cause = incident.findings(copies=copies(WRONG, RIGHT, RIGHT))[0]
+    assert commands(cause) == ["systemctl stop etcd on h1", "systemctl start etcd on h2", "quorum.etcd.status"]
+
+
+def test_no_playbook_rejoins_a_pod_after_an_alarm():
+    incident = reporting(Incident("pod"), "alarm")
+    incident.members["h1"]["alarms"] = ["CORRUPT"]
+    cause = incident.findings(copies=copies(RIGHT, WRONG, RIGHT))[0]
+    assert re.findall(r"quorum\.etcd\.(\w+)", cause["next_step"]) == ["remove", "maintain", "status"]

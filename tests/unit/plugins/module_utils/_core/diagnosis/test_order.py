@@ -77,3 +77,14 @@ def test_a_failed_task_prints_the_step_for_which_its_causes_wait():
     incident.members.update(h4=member(4, reachable=True), h5=member(5, healthy=False))
     result = with_diagnosis(refused("would_lose_quorum"), diagnose(incident.seen()), PLAYBOOK)
     assert actions(result["refusal"]["next_step"]) == ["add_host", "remove"]
+
+
+def test_a_rebuild_waits_for_the_decision_about_a_removed_member():
+    incident = Incident().emptied("h2").down("h3")
+    del incident.members["h3"]
+    incident.members["h4"] = member(4, reachable=True)
+    steps = {finding.code: commands_of(finding.next_step, PLAYBOOK) for finding in diagnose(incident.seen()).findings}
+    assert [command.action for command in steps["data_lost"]] == ["wait"]
+    drop, rejoin = steps["member_removed"]
+    assert (drop.action, drop.targets) == ("drop_host", ("h3",))
+    assert (rejoin.action, dict(rejoin.variables)) == ("replace", {"member": "n2", "wipe_stale_data": "true"})

@@ -8,6 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health import events as events_module
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.events import (
     KINDS,
     WatchState,
@@ -15,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.health.events im
     detect_events,
     unreachable_conditions,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.versions import VersionRule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.expiry import ExpiringCertificate
 
 from tests.unit.plugins.module_utils._core.clusters import (
@@ -118,3 +120,12 @@ def test_quorum_with_unreachable_members_is_at_risk():
     (state, *_members) = current_conditions(replace(cluster(*voters(5, 3)), has_quorum=True))
     assert state.kind == "quorum_at_risk"
     assert state.message.startswith("Too few members can be reached from here: ")
+
+
+@pytest.mark.parametrize("fixed_patch", [None, 9])
+def test_a_version_rule_names_a_fix_only_if_there_is_one(monkeypatch, fixed_patch):
+    rule = VersionRule("a bug", {(3, 5): fixed_patch})
+    monkeypatch.setattr(events_module, "CRITICAL_BUGS", (rule,))
+    (condition,) = current_conditions(cluster(*voters(1), versions={"m1": "3.5.2"}))
+    assert (condition.kind, condition.subject) == ("version_rule", rule.summary)
+    assert ("fixed" in condition.message) == (fixed_patch is not None)

@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmen
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import FOLLOWER, LEADER, Goal, Verdict
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ELECTION, WAIT, Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Cluster, Transfer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import (
     COMPACT,
     DEFRAGMENT,
@@ -299,3 +299,10 @@ def test_corrupt_with_matching_hashes_can_be_accepted():
 
 def test_refusal_names_the_corrupt_member():
     assert "Remove m3" in module_step(refused(plan_disarming(sized(CORRUPT), DisarmOptions(), hashes(7, 7, 8))))
+
+
+def test_defragmentation_waits_for_a_member_that_receives_a_snapshot():
+    receiving = replace(sized(THREE), transfers=(Transfer(id_of("m3"), is_connected=True, is_receiving=True),))
+    refused = plan_defragmentation(receiving, (), ALWAYS)
+    assert (refused.code, refused.passing) == ("member_unhealthy", True)
+    assert "wait_timeout" in module_step(refused)

@@ -83,3 +83,9 @@ def test_only_a_full_quota_names_the_prefixes():
 )
 def test_prefixes(sizes, prefixes):
     assert usage_of(sizes).text().split("'")[1::2] == prefixes
+
+
+def test_evenly_spread_keys_name_no_prefix_and_are_not_called_unreadable():
+    text = usage_of({b"%d/x" % number: 1 for number in range(200)}).text()
+    assert "/" not in text
+    assert text != usage_of({}).text()

@@ -122,3 +122,8 @@ def test_only_new_conditions_and_requirements_count():
     unit = live + "ConditionHost=b\nAssertHost=%N\nConditionUser=\nAssertHost=|c\nRequires=a.mount b.mount"
     assert list(map(str, unit_check.new_conditions("e.service", unit, live))) == ["AssertHost=e"]
     assert list(map(str, unit_check.new_requirements("e.service", unit, live))) == ["Requires=b.mount"]
+
+
+def test_an_empty_assignment_resets_a_service_setting():
+    unit = "[Service]\nBindPaths=/a\nBindPaths=\nBindPaths=/b '/c'\nBindPaths=/d\n"
+    assert unit_check.service_values(unit, "BindPaths") == ["/b", "/c", "/d"]

@@ -12,6 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import (
     Quorum,
     alarms_of,
+    applied_index,
     is_healthy_cluster,
     is_settled,
     lag_of,
@@ -221,3 +222,15 @@ def test_member_that_cannot_reach_the_leader_is_unhealthy():
     observed = replace(cluster(*voters(3)), one_way_partitioned_ids=(id_of("m3"),))
     assert quorum_of(observed) == Quorum(3, 2)
     assert unhealthy_reason(observed, observed.members[2]) == "follows the leader but cannot send requests to it"
+
+
+def test_members_without_a_leader_are_not_connected():
+    observed = cluster(*voters(3))
+    statuses = tuple(replace(status, leader_id=0) for status in observed.statuses)
+    assert len(observed.connected_ids) == 3
+    assert replace(observed, leader_id=0, statuses=statuses).connected_ids == ()
+
+
+def test_member_that_does_not_respond_has_no_applied_index():
+    observed = cluster(*voters(2), dead("m3"))
+    assert [applied_index(observed, member) for member in observed.members] == [NEWEST_INDEX, NEWEST_INDEX, 0]
