@@ -26,7 +26,7 @@ _COMPACTION_KEY = "compact_rev_key"
 
 
 class ClientConfig(t.NamedTuple):
-    """One client's connection. `directory` holds its files."""
+    """The settings with which one client connects to etcd. `directory` holds its certificates and configuration."""
 
     name: str
     kind: str
@@ -63,6 +63,7 @@ class ClientConfig(t.NamedTuple):
         return {user_setting: self.name, password_setting: self.password}
 
     def api_server_flags(self) -> dict[str, str]:
+        """Returns the kube-apiserver flags that connect it to etcd, by their names without dashes."""
         return {
             "etcd-servers": ",".join(self.endpoints),
             **self._tls_settings("etcd-cafile", "etcd-certfile", "etcd-keyfile"),
@@ -94,9 +95,10 @@ class ClientConfig(t.NamedTuple):
         return "".join(lines)
 
     def _patroni_file_text(self) -> str:
+        protocol = "https" if self.uses_tls else "http"
         settings = {
             "hosts": [url.partition("://")[2] for url in self.endpoints],
-            "protocol": "https" if self.uses_tls else "http",
+            "protocol": protocol,
             **self._tls_settings("cacert", "cert", "key"),
             **self._login_settings("username", "password"),
         }

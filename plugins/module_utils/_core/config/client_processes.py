@@ -73,10 +73,12 @@ class DeliveredConfig(t.NamedTuple):
 
 
 def address_of(url: str) -> str:
+    """Returns a URL without its scheme."""
     return url.rpartition("://")[2]
 
 
 def endpoints_file(kind: str) -> str:
+    """Returns the name of the file from which a client of this type reads its etcd endpoints."""
     return PATRONI_FILE if kind == PATRONI else ENVIRONMENT_FILE
 
 

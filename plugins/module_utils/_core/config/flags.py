@@ -224,6 +224,7 @@ def _parse_minor(text: str) -> tuple[int, int] | None:
 
 
 def _flags_in_table() -> t.Iterator[Flag]:
+    """Yields each etcd flag in `_TABLE`, with the versions that support it."""
     for since, last, names in _TABLE:
         first_patch_by_minor = {version[:2]: version[2] for version in map(parse, since.split()) if version}
         for name in names.split():

@@ -168,6 +168,7 @@ def _reserved_hint(name: str) -> str:
 
 
 def _unknown_flag_problem(name: str, release: str, version: Version | None) -> str:
+    """Returns the error for a name that is no known etcd flag; empty if `release` is too new to tell."""
     if release and flags.supported_version(release) is None:
         return ""  # it may belong to a version that is newer than the table
     versions = release or "3.4 to 3.7"

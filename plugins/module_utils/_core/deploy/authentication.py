@@ -52,12 +52,13 @@ class Authentication:
 
     @property
     def is_unfinished(self) -> bool:
+        """Whether an earlier run began to enable authentication, and has not yet deleted its marker role."""
         return UNFINISHED_ROLE in self.roles
 
 
 @dataclass(frozen=True)
 class AuthenticationPlan:
-    """The ordered steps that enable authentication."""
+    """The ordered steps that enable authentication or set the root password, and warnings for accepted refusals."""
 
     steps: tuple[str, ...] = ()
     warnings: tuple[str, ...] = ()

@@ -37,11 +37,14 @@ _FIRST_PLACEHOLDER_ID = 1 << 64
 
 @dataclass(frozen=True)
 class DesiredMember:
-    """A desired voting member, with normalized peer URLs.
+    """A voting member that the cluster should have, with normalized peer URLs.
 
-    `has_data` is whether its host holds member data, or None if unknown. A member that is down and has no data is
-    removed and rejoins as a new member. So is `misplaced_id`, a learner of this host at another address. `release`,
-    `is_log_clean` and `accept` apply if it has to join.
+    has_data: whether its host holds member data; None if unknown. A member that is down and has no data is removed,
+        and rejoins as a new member.
+    release: the etcd version with which it would join.
+    is_log_clean: whether the next minor version can read the existing members' raft files; None if unknown.
+    accept: the refusal codes that the user overrides for its join.
+    misplaced_id: the ID of a learner of this host at another address, which is removed and rejoins; otherwise 0.
     """
 
     name: str
@@ -91,7 +94,7 @@ class _Attempt:
 
 
 class _Planner:
-    """The moves planned so far, and the projected cluster."""
+    """A membership plan in progress: the moves so far, and the cluster as it would be after them."""
 
     def __init__(self, cluster: Cluster, remove_unlisted: bool) -> None:
         self.cluster = cluster
@@ -100,7 +103,10 @@ class _Planner:
         self._remove_unlisted = remove_unlisted
 
     def advance(self, attempts: t.Sequence[_Attempt]) -> bool:
-        """Applies the first permitted move. Returns whether planning should continue."""
+        """Adds the first candidate move that is not refused to the plan. Returns whether planning should continue.
+
+        If all candidates are refused, the plan ends with the first refusal.
+        """
         first_refused: Move | None = None
         for attempt in attempts:
             verdict = self._decide(attempt)

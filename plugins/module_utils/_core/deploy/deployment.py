@@ -60,11 +60,15 @@ TAKE_SNAPSHOT = "take_snapshot"
 
 @dataclass(frozen=True)
 class Deployment:
-    """An ordered plan. `starts` names the stopped members with data, which are started first and in parallel.
+    """An ordered plan of changes to a cluster and its hosts.
 
-    `is_complete` is false if the rest can be planned only after they respond. `unlisted` members have no host and are
-    kept. `release` is the target etcd version, if any. `snapshots` are taken before an upgrade. `findings` are the
-    check results. `deferred` names the members whose moves a limit has removed.
+    starts: the names of the stopped members with data, which are started first and in parallel.
+    unlisted: the members that have no host in the inventory group, and are kept.
+    is_complete: false if the rest can be planned only after the members in `starts` respond.
+    release: the target etcd version, if any.
+    snapshots: the raft snapshots to take before an upgrade.
+    findings: the results of the checks.
+    deferred: the names of the members whose moves are left out because they are outside the run's limit.
     """
 
     moves: tuple[Move, ...] = ()
@@ -96,7 +100,10 @@ Verdict = t.Union[Deployment, Refusal]
 
 
 def deploy(cluster: Cluster | None, hosts: t.Sequence[Host], overrides: Overrides) -> Verdict:
-    """Plans making the hosts the cluster's members. `cluster` is None if every endpoint refused the connection."""
+    """Plans the changes after which every host runs a voting member of one cluster.
+
+    `cluster` is None if every endpoint refused the connection.
+    """
     refusal = (
         check_unique_identities(hosts)
         or check_cloned_data_dirs(hosts)
@@ -373,9 +380,9 @@ def _needs_rebuild(cluster: Cluster, host: Host, overrides: Overrides) -> bool:
 
 
 def _may_have_started(cluster: Cluster, host: Host) -> bool:
-    """Returns whether a host that was empty when inspected may have data by now, of a learner that is down.
+    """Returns whether an empty host's learner, which is down, may have written data since the host was inspected.
 
-    The plan replaces such a learner.
+    The plan replaces such a learner, so the host must be wiped.
     """
     if host.first_start is None or not host.data_dir.is_vacant:
         return False

@@ -218,6 +218,7 @@ def _describe_losses(lost: t.Sequence[Host]) -> t.Iterator[str]:
 
 
 def _describe_dirs(host: Host) -> str:
+    """Returns the host's data directory for a message, with its WAL directory if that is elsewhere."""
     data = host.data_dir
     has_separate_wal = data.wal_dir and not data.wal_dir.startswith(data.path + "/")
     if has_separate_wal:
@@ -241,9 +242,8 @@ def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, overrides: Ove
         " For a new, empty cluster, use {}{}.", terms.setting("forget", overrides.cluster_name), mismatch
     )
     restore = terms.playbook("restore", restore_from="FILE")
-    return advise("If the cluster is permanently lost, restore a backup ({}).", restore) + Advice(
-        start_empty, foreign=""
-    )
+    restore_backup = advise("If the cluster is permanently lost, restore a backup ({}).", restore)
+    return restore_backup + Advice(start_empty, foreign="")
 
 
 def stale_data_refusal(message: str, wipe: Advice | None = None) -> Refusal:

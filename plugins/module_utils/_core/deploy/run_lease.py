@@ -22,9 +22,10 @@ _FRESH_FRACTION = 1 / 12
 
 @dataclass(frozen=True)
 class Holder:
-    """An Ansible run. `run_id` identifies its process; `since` is a UTC time for display.
+    """An Ansible run that holds or requests a host's lease.
 
-    `boot_id` and `pid_namespace` give the scope of the PID in `process`. They are empty if unknown.
+    `run_id` identifies the run's process, and `since` is a UTC time for display. The PID in `process` is meaningful
+    only within `boot_id` and `pid_namespace`, which are empty if unknown.
     """
 
     run_id: str

@@ -147,6 +147,7 @@ def _refuse_old_binary_in_cluster(cluster: Cluster, host: Host, binary: Minor, n
 
 
 def _refuse_old_binary(host: Host, needed: Minor, advice: Text = "", before: Quorum | None = None) -> Refusal:
+    """Returns the refusal for a binary that is older than the `needed` version. `advice` extends the next step."""
     action = "restart" if host.is_running else "start"
     return Refusal(
         codes.VERSION_UNSUPPORTED,

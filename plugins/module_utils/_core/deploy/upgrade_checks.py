@@ -25,7 +25,10 @@ from ..state.versions import Minor, UpgradeRequirements, Version
 
 @dataclass(frozen=True)
 class UpgradeRequest:
-    """A requested upgrade. With `takes_snapshots`, snapshots first cover WAL entries that the target cannot replay."""
+    """A request to upgrade a cluster to the etcd version `release`, which `target` holds in parsed form.
+
+    With `takes_snapshots`, members first take raft snapshots that cover the WAL entries that the target cannot replay.
+    """
 
     cluster: Cluster
     hosts: t.Sequence[Host]
@@ -35,6 +38,7 @@ class UpgradeRequest:
 
     @property
     def minor(self) -> Minor:
+        """The major and minor numbers of the target version."""
         return self.target[:2]
 
     @property
@@ -97,9 +101,10 @@ CheckFunction = t.Callable[[UpgradeRequest, t.Sequence[Member]], t.Optional[Refu
 
 @dataclass(frozen=True)
 class MemberCheck:
-    """A member check and its name in the check table, where `{minor}` is the target minor version.
+    """A pre-upgrade check of members, and its name in the table of check results.
 
-    With `applies_if`, the check applies only to members that change minor version, and only if that predicate holds.
+    In `name`, `{minor}` stands for the target minor version, and `{below}` for the previous one. With `applies_if`, the
+    check applies only to members that change minor version, and only if that predicate holds.
     """
 
     run: CheckFunction
@@ -140,8 +145,8 @@ def check_authentication_disabled(request: UpgradeRequest, members: t.Sequence[M
         return None
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot upgrade {request.describe_members(upgrading)} to {request.release} while authentication is enabled: etcd 3.5 "
-        "writes authentication entries that 3.4 members cannot read",
+        f"cannot upgrade {request.describe_members(upgrading)} to {request.release} while authentication is enabled: "
+        "etcd 3.5 writes authentication entries that 3.4 members cannot read",
         "Disable authentication (etcdctl auth disable), upgrade without credentials, and enable it again.",
     )
 
@@ -185,10 +190,10 @@ def check_health(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusa
 
 
 def check_storage_version(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
-    """Requires the storage version just below the target, which etcd sets seconds after the last member runs it.
+    """Refuses an upgrade until each member's storage version is the minor version before the target.
 
-    The storage version follows the cluster version (etcd 3.6.16 server/etcdserver/version/monitor.go
-    UpdateStorageVersionIfNeeded), so this checks both.
+    etcd sets it seconds after the last member runs that version. It follows the cluster version (etcd 3.6.16
+    server/etcdserver/version/monitor.go UpdateStorageVersionIfNeeded), so this checks both.
     """
     reported = ((member, _storage_version(request, member)) for member in members)
     lagging = [
@@ -257,7 +262,7 @@ def _replayed_change_index(request: UpgradeRequest, files: RaftFiles) -> int:
 
 
 def check_membership_stored(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
-    """Refuses an upgrade that would replay a membership change.
+    """Refuses an upgrade after which etcd would replay a membership change, and mark current members as removed.
 
     This affects only clusters with almost no writes since the change, so unreadable files do not block the upgrade.
     """
@@ -270,8 +275,8 @@ def check_membership_stored(request: UpgradeRequest, members: t.Sequence[Member]
         return None
     return request.refuse(
         codes.MEMBERS_NOT_STORED,
-        f"nothing was written on {request.describe_members(affected)} since the last membership change, so the new version would "
-        "replay the changes and mark current members as removed",
+        f"nothing was written on {request.describe_members(affected)} since the last membership change, so the new "
+        "version would replay the changes and mark current members as removed",
         advise("Use {}, or write any key.", terms.setting("take_snapshots", "true")),
     )
 

@@ -21,12 +21,15 @@ _SWITCH = re.compile(
 
 
 class Container(t.NamedTuple):
+    """The container in which a process runs. The fields are empty if there is none, or if they are unknown."""
+
     container_id: str = ""
     name: str = ""
     image: str = ""
 
 
 def is_engine(program: str) -> bool:
+    """Returns whether a name or path is that of a container engine, such as docker."""
     return program.rpartition("/")[2] in ENGINES
 
 

@@ -24,7 +24,7 @@ _CONTAINER = re.compile(
 
 
 class HostProcess(t.NamedTuple):
-    """A process of the host. `group` is its control group."""
+    """Any process on the host, with its control group and its command line."""
 
     pid: int
     group: str
@@ -32,7 +32,11 @@ class HostProcess(t.NamedTuple):
 
 
 class Process(t.NamedTuple):
-    """An etcd process. `data_dir` is where its open database is, and `problem` why it cannot be inspected."""
+    """A running etcd process.
+
+    `group` is its control group, and `data_dir` is where its open database is. `shares_network` is whether it is in the
+    same network namespace as this program. `problem` is why it cannot be inspected, or empty.
+    """
 
     pid: int
     uid: int = 0

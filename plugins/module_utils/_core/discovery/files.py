@@ -35,7 +35,8 @@ class Files(t.Protocol):
     def is_public(self, path: str) -> bool:
         """Returns whether every user may read the file."""
 
-    def owner_of(self, path: str) -> int: ...
+    def owner_of(self, path: str) -> int:
+        """Returns the UID of a file's owner, or that of root if the file cannot be found."""
 
     def real_path(self, path: str) -> str: ...
 

@@ -24,8 +24,10 @@ _DEFAULT_URLS = {"peer": "http://localhost:2380", "client": "http://localhost:23
 class Host(t.NamedTuple):
     """The processes, systemd units, static pods and Kubernetes distributions that may run etcd on a host.
 
-    `manifests` has the file that holds each manifest now, by the path that it has while its pod runs. `embedded` has,
-    for each installed distribution, whether its database is open.
+    manifests: maps the path that a manifest has while its pod runs to its current path, which differs while stopped.
+    embedded: for each installed Kubernetes distribution, whether its etcd database is open.
+    neighbors: the host's processes, including those that are not etcd.
+    own_group: the control group of this program.
     """
 
     processes: t.Sequence[Process] = ()
@@ -240,8 +242,9 @@ def _merge_process(configured: Instance, running: Instance, process: Process, ho
         # The role's unit was masked or deleted after it had started the process.
         unit = unit._replace(text=ROLE_HEADER, command=process.binary)
         merged = merged._replace(unit=unit)
+    host_binary = "" if image else process.binary
     return merged._replace(
-        binary="" if image else process.binary,
+        binary=host_binary,
         image=image,
         next_settings=configured.next_settings or _settings_if_forced(unit, running.settings, files),
         companions=tuple(companion_programs(unit, host.neighbors)),
@@ -281,4 +284,11 @@ def host_of(url: str) -> str:
 
 def reachable_urls(urls: t.Iterable[str], address: str) -> list[str]:
     """Replaces wildcard addresses, which some members advertise by mistake, with the member's address."""
-    return [url.replace(host_of(url), address, 1) if host_of(url) in WILDCARD_ADDRESSES else url for url in urls]
+    reachable = []
+    for url in urls:
+        host = host_of(url)
+        if host in WILDCARD_ADDRESSES:
+            reachable.append(url.replace(host, address, 1))
+        else:
+            reachable.append(url)
+    return reachable

@@ -74,11 +74,9 @@ def effective_settings(launch: Launch, load: Loader) -> Settings:
     """
     settings = given_settings(launch, load)
     settings.setdefault("data-dir", f"{settings.get('name', 'default')}.etcd")
-    return {
-        name: launch.host_path(value) if _PATH_FLAG.fullmatch(name) else value
-        for name, value in settings.items()
-        if name in flags.FLAGS and name != "discovery-password"
-    }
+    known = {name: value for name, value in settings.items() if name in flags.FLAGS and name != "discovery-password"}
+    host_paths = {name: launch.host_path(value) for name, value in known.items() if _PATH_FLAG.fullmatch(name)}
+    return {**known, **host_paths}
 
 
 def settings_without_file(launch: Launch) -> Settings:
@@ -105,6 +103,7 @@ def given_settings(launch: Launch, load: Loader) -> Settings:
 
 
 def is_within(path: str, directory: str) -> bool:
+    """Returns whether `path` is the directory itself, or is inside it."""
     return f"{path}/".startswith(f"{directory.rstrip('/')}/")
 
 

@@ -17,7 +17,11 @@ _OWN_FILE_COUNT = 2
 
 
 class Override(t.NamedTuple):
-    """A variable for etcd in the file `path`. With `value` None, it applies only if the role's file lacks it."""
+    """An ETCD_* variable that is set in the file `path`, outside the role's control.
+
+    `value` is None for a drop-in's Environment directive, which applies only if the role does not set the variable. It
+    is empty if it may be a secret.
+    """
 
     path: str
     name: str

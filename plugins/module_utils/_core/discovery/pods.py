@@ -13,6 +13,8 @@ from .launch import Launch, normal_path, server_command
 
 
 class Pod(t.NamedTuple):
+    """The etcd container of a static pod: its image, its binary, and how that binary is launched."""
+
     image: str
     binary: str
     launch: Launch

@@ -92,9 +92,13 @@ class _Interpreter:
 
     def _expand_braced(self, text: str) -> str:
         """Replaces `${NAME}` with its value, or COMPUTED if it is undefined, and `$$` with `$`."""
-        return re.sub(
-            r"\$\$|\$\{(\w+)\}", lambda match: self._variables.get(match[1], COMPUTED) if match[1] else "$", text
-        )
+
+        def substitute(match: t.Match[str]) -> str:
+            if match[0] == "$$":
+                return "$"
+            return self._variables.get(match[1], COMPUTED)
+
+        return re.sub(r"\$\$|\$\{(\w+)\}", substitute, text)
 
     def run(self, command: t.Sequence[str]) -> Start:
         """Simulates a command, and returns the etcd that it starts directly, or through a script or another program."""
@@ -136,7 +140,7 @@ class _Interpreter:
         return self.run(arguments[etcd_position:])
 
     def _run_etcd(self, program: str, arguments: list[str]) -> Start:
-        """Returns the start of the etcd binary. Raises NotUnderstood for a subcommand or a stray argument."""
+        """Returns the process that this etcd command starts. Raises NotUnderstood for a subcommand or stray word."""
         if not is_server([program, *arguments]):
             raise NotAMember(f"it runs etcd {arguments[0]}")
         if _has_stray_argument(arguments):

@@ -29,6 +29,8 @@ _ESCAPES = {"n": "\n", "t": "\t", "s": " "}
 
 
 class Directive(t.NamedTuple):
+    """A `key=value` line in a section of a systemd unit file."""
+
     section: str
     key: str
     value: str

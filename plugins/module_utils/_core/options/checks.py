@@ -52,7 +52,13 @@ _VOLATILE_DIRECTORIES = ("/tmp", "/var/tmp", "/run", "/var/run", "/dev", "/proc"
 def matching(pattern: str, expected: str) -> Check:
     """Returns a check that the whole value matches a pattern. `expected` completes the message "It must be ..."."""
     regex = re.compile(pattern)
-    return lambda value: "" if regex.fullmatch(str(value)) else f"It must be {expected}."
+
+    def check_pattern(value: t.Any) -> str:
+        if regex.fullmatch(str(value)):
+            return ""
+        return f"It must be {expected}."
+
+    return check_pattern
 
 
 plain_name = matching(r"[^\s,=\"'\\%$]+", "a name without spaces, commas, quotes and the characters =, \\, % and $")

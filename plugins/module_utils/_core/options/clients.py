@@ -45,11 +45,18 @@ def _convert_hosts(value: t.Any) -> list[str]:
 
 
 def _convert_path(value: t.Any) -> str:
+    """Converts a value to an absolute path without a trailing slash. Rejects a system directory."""
     path = types.text(value)
     problem = dedicated_directory(path)
     if problem:
         raise ConversionError(problem)
     return path.rstrip("/")
+
+
+def _convert_optional_path(value: t.Any) -> str:
+    if not value:
+        return ""
+    return _convert_path(value)
 
 
 def _convert_prefixes(value: t.Any) -> list[str]:
@@ -93,7 +100,7 @@ _FIELDS: t.Mapping[str, types.Converter] = {
     "password": _convert_password,
     "reload_command": _convert_command,
     "health_command": _convert_command,
-    "manifest": lambda value: _convert_path(value) if value else "",
+    "manifest": _convert_optional_path,
 }
 
 
@@ -196,9 +203,10 @@ def login_problems(values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 
 
 def compaction_problems(values: t.Mapping[str, t.Any], settings: t.Mapping[str, t.Any]) -> t.Iterator[str]:
-    """Yields a message for each kube-apiserver that may not compact with authentication, unless etcd compacts itself.
+    """Yields a message for each kube-apiserver that authentication would keep from compacting the history.
 
-    From 3.4.42, 3.5.28 and 3.6.9, Compact needs the role root (server/etcdserver/api/v3rpc/key.go).
+    From 3.4.42, 3.5.28 and 3.6.9, Compact needs the role root (server/etcdserver/api/v3rpc/key.go). That is no problem
+    if `settings` enable etcd's auto-compaction.
     """
     has_auto_compaction = re.search("[1-9]", str(settings.get("auto-compaction-retention", "")))
     if has_auto_compaction:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Repeats the arguments of this run in a printed command, without its secrets, its consents and `--check`."""
+"""Builds an ansible-playbook command that repeats this run, without secrets, safety overrides and `--check`."""
 
 from __future__ import annotations
 

@@ -21,7 +21,10 @@ _ARCHIVE = "etcd_cluster_archive"
 
 @dataclass(frozen=True)
 class Controller:
-    """Access to the inventory and files. `find_file` returns an absolute path, or "" if the file does not exist."""
+    """The inventory, the play and the files on the Ansible controller, as a task for `host` sees them.
+
+    `find_file` returns an absolute path, or "" if the file does not exist.
+    """
 
     host: str
     groups: t.Mapping[str, t.Sequence[str]]

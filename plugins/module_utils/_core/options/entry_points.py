@@ -151,9 +151,10 @@ def _new_password_problems(secrets: t.Mapping[str, t.Any], values: t.Mapping[str
 
 
 def comparison_problems(parsed: Parsed, discovered: t.Container[str], is_foreign: bool) -> list[str]:
-    """Returns the problems in the role's variables that would stop the playbooks that apply them, but not `check`.
+    """Returns the problems in the role's variables that would stop the playbooks that apply the inventory.
 
-    `is_foreign` means that another tool manages the cluster. `discovered` names the variables read from its hosts.
+    They do not stop the `check` playbook, which only compares the cluster with the inventory. `is_foreign` means that
+    another tool manages the cluster. `discovered` names the variables whose values were read from its hosts.
     """
     if is_foreign:
         names = {*foreign_scope("backup", discovered).checked, *foreign_scope("maintain", discovered).checked}

@@ -73,7 +73,7 @@ def _convert_text(flag: str, value: str) -> str | int:
 
 
 def _convert_list(value: t.Any) -> t.Any:
-    """Rewrites text as comma-separated values without spaces around them. In a list, each text entry is rewritten."""
+    """Removes the spaces from the value of a flag that takes a list: `a, b` becomes `a,b`, also within a list."""
     if not isinstance(value, str):
         return [_convert_list(entry) if isinstance(entry, str) else entry for entry in value]
     # An inventory with INI syntax or a command line gives the list as text.

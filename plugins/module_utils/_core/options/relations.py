@@ -60,6 +60,7 @@ def _separate_directories(first: str, second: str, advice: str = "Use separate d
 
 
 def _check_wal_outside_data(wal_dir: str, data_dir: str) -> str:
+    """Returns an error message if the WAL directory contains the data directory, or is inside its `member` folder."""
     if wal_dir and (is_below(data_dir, wal_dir) or is_below(wal_dir, f"{data_dir.rstrip('/')}/member")):
         return (
             f"etcd_cluster_wal_dir ({wal_dir}) and etcd_cluster_data_dir ({data_dir}) overlap. Use a separate WAL "
@@ -69,6 +70,7 @@ def _check_wal_outside_data(wal_dir: str, data_dir: str) -> str:
 
 
 def _check_renewal_period(source: str, renew_before: int, days: int) -> str:
+    """Returns an error message if certificates from the private CA would be due for renewal as soon as issued."""
     if source != "private_ca" or renew_before < days:
         return ""
     return (

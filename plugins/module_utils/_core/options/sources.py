@@ -107,6 +107,7 @@ def _has_sources_of(sources: Sources, invocation: Invocation) -> bool:
 
 
 def _directory_count(inventories: t.Iterable[str]) -> int:
+    """Returns how many of the inventories are directories, whose recorded names end with a slash."""
     return sum(name.endswith("/") for name in inventories)
 
 
@@ -120,7 +121,7 @@ def inputs_to_record(recorded: Inputs | None, sources: Sources) -> Inputs | None
     `recorded` is the previous record, if any. The result is None if there is nothing to record.
     """
     previous = recorded or Inputs(variables=[], overrides={}, invocations=[])
-    # A value for one run hides whether the variable is still defined elsewhere.
+    # A value from `-e NAME=VALUE` lasts for one run, and hides whether the variable is still defined elsewhere.
     hidden = {name for name in previous["variables"] if sources.origins.get(name) == COMMAND_LINE}
     if hidden and not any(_has_sources_of(sources, invocation) for invocation in previous["invocations"]):
         return recorded
@@ -132,9 +133,11 @@ def inputs_to_record(recorded: Inputs | None, sources: Sources) -> Inputs | None
     # A hidden variable overrides the inventory only if it did so before.
     overriding = (outside_inventory - hidden) | hidden.intersection(previous["overrides"])
     overrides = {name: count for name, count in sorted(sources.in_inventory.items()) if name in overriding}
-    needs_playbook = hidden or PLAYBOOK in origins.values()
+    needed_playbooks = []
+    if hidden or PLAYBOOK in origins.values():
+        needed_playbooks = list(sources.playbooks)
     current = Invocation(
-        playbooks=list(sources.playbooks) if needs_playbook else [],
+        playbooks=needed_playbooks,
         inventories=list(sources.inventories),
         extra_files=_extra_files_defining(sources, outside_inventory),
     )
@@ -147,7 +150,11 @@ def inputs_to_record(recorded: Inputs | None, sources: Sources) -> Inputs | None
 
 
 def _merge_invocations(recorded: t.Iterable[Invocation], current: Invocation, sources: Sources) -> list[Invocation]:
-    """Returns the recorded invocations that still load all variables, and the current one unless it repeats any."""
+    """Returns the invocations of ansible-playbook that are known to load all role variables after this run.
+
+    A recorded invocation is dropped if variables have moved to a source that it lacks. `current` is added unless this
+    run, which `sources` describes, has all the sources of a remaining invocation.
+    """
     kept = []
     for invocation in recorded:
         is_outdated = _has_sources_of(sources, invocation) and _needs_more_sources(current, invocation)

@@ -58,7 +58,11 @@ class Kind(enum.Enum):
 
 
 class Secret(t.NamedTuple):
-    """The variables and words that must not contain a secret, because Ansible masks it in the role's task results."""
+    """The restrictions on the value of a secret role variable, such as a password.
+
+    The value must not occur in the other role `variables` or in the `words`, because the role reads those from task
+    results, where Ansible masks the secret.
+    """
 
     variables: tuple[str, ...]
     words: tuple[str, ...]
@@ -243,8 +247,12 @@ def flag_settings(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
     The names in `options` have no prefix. Variables that are unset or empty are omitted.
     """
-    values_by_flag = {flag: options[name] for name, flag in flags().items() if options.get(name, "") not in ("", [])}
-    return {flag: ",".join(value) if isinstance(value, list) else value for flag, value in values_by_flag.items()}
+    settings = {}
+    for name, flag in flags().items():
+        value = options.get(name, "")
+        if value not in ("", []):
+            settings[flag] = ",".join(value) if isinstance(value, list) else value
+    return settings
 
 
 def with_prefix(values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

@@ -136,6 +136,7 @@ def _section_lines(title: str, entries: t.Iterable[tuple[str, str]], hosts: t.Se
 
 
 def _certificate_lines(due: t.Sequence[DueCertificate]) -> list[str]:
+    """Returns the section of a plan that lists the certificates to renew; empty if there are none."""
     if not due:
         return []
     name_width = max(len(certificate.name) for certificate in due)

@@ -36,7 +36,10 @@ def standard_message(result: Result, context: str) -> str:
 
 
 def with_next_step(result: Result, step: Text, context: str, message: str = "") -> dict[str, t.Any]:
-    """Returns a failed result with another next step, and optionally message, in its refusal or error and in `msg`."""
+    """Returns a copy of a failed task's result with `step` as its next step and, if given, `message` as its cause.
+
+    Both the `refusal` or `error` and `msg` are updated. `context` selects the wording in `msg`.
+    """
     kind = kind_of(result)
     reason = {key: value for key, value in result[kind].items() if key != REMEDIES}
     reason.update(next_step=step, message=message or reason["message"])

@@ -62,6 +62,7 @@ def _describe_damage(hosts: t.Sequence[SurvivingData]) -> t.Iterator[str]:
 
 
 def _describe_replay(name: str, replay: Replay) -> str:
+    """Returns a paragraph on how the data of the host `name` is recovered by replaying its WAL."""
     target = f"a copy of {replay.database}" if replay.database else "an empty database"
     return (
         f"{name}: its whole log can be recovered. etcd replays {replay.last_index - replay.start_index} "

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Converts core values to module results and diff text."""
+"""Converts clusters, members, plans and refusals to module results and diff text."""
 
 from __future__ import annotations
 
@@ -171,14 +171,18 @@ def refusal_data(refusal: Refusal) -> Data:
         "code": refusal.code,
         "message": refusal.message,
         "arithmetic": {
-            "before": quorum_data(refusal.before) if refusal.before else None,
-            "after": quorum_data(refusal.after) if refusal.after else None,
+            "before": _optional_quorum_data(refusal.before),
+            "after": _optional_quorum_data(refusal.after),
         },
         "next_step": refusal.next_step,
     }
     if refusal.progress:
         data["progress"] = _progress_data(refusal.progress)
     return data
+
+
+def _optional_quorum_data(quorum: Quorum | None) -> Data | None:
+    return quorum_data(quorum) if quorum else None
 
 
 def _progress_data(progress: Progress) -> Data:
@@ -191,9 +195,10 @@ def _progress_data(progress: Progress) -> Data:
 
 
 def cluster_data(cluster: Cluster) -> Data:
+    leader = member_data(cluster, cluster.leader) if cluster.leader else None
     return {
         "cluster_id": hex_id(cluster.cluster_id),
-        "leader": member_data(cluster, cluster.leader) if cluster.leader else None,
+        "leader": leader,
         "members": [member_data(cluster, member) for member in sorted_members(cluster)],
         "quorum": quorum_data(quorum_of(cluster)),
     }
@@ -201,10 +206,11 @@ def cluster_data(cluster: Cluster) -> Data:
 
 def joining_data(cluster: Cluster, joiner: Member | None, joiner_name: str) -> Data:
     """Returns the settings for a member's first start. Without a joining member, `environment` is empty."""
+    variables = environment(cluster, joiner, joiner_name) if joiner is not None else {}
     return {
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster, joiner, joiner_name)),
         "initial_cluster_state": EXISTING,
-        "environment": environment(cluster, joiner, joiner_name) if joiner is not None else {},
+        "environment": variables,
     }
 
 

@@ -89,6 +89,7 @@ def _finding_lines(finding: Finding, context: str) -> list[str]:
 
 
 def _summary_lines(cluster: Data) -> list[str]:
+    """Returns the first lines of the status report: the cluster's health, its quorum and its version."""
     quorum = cluster["quorum"]
     if cluster["healthy"]:
         health = "healthy"
@@ -136,6 +137,7 @@ def _endpoint_lines(failed_result: Data) -> t.Iterator[str]:
 
 
 def _endpoint_row(health: Data) -> Row:
+    """Returns an endpoint's cells for the status table, in the order of ENDPOINTS_HEAD."""
     state = "DOWN"
     if health["answers"]:
         state = health["reason"] or "healthy"
@@ -172,6 +174,7 @@ def _names_by_value(members: t.Sequence[Data], value_of: t.Callable[[Data], str]
 
 
 def _member_row(member: Data) -> Row:
+    """Returns a member's cells for the status table, in the order of HEAD."""
     return (
         member["name"] or member["id"],
         member["role"],
@@ -179,8 +182,8 @@ def _member_row(member: Data) -> Row:
         _minor_text(member.get("storage_version")),
         _size_cell(member["db_size"]),
         _size_cell(member["db_size_in_use"]),
-        UNKNOWN if member.get("db_quota_used") is None else f"{member['db_quota_used']} %",
-        UNKNOWN if member["raft_lag"] is None else str(member["raft_lag"]),
+        _number_cell(member.get("db_quota_used"), suffix=" %"),
+        _number_cell(member["raft_lag"]),
         _member_state(member),
     )
 
@@ -199,6 +202,10 @@ def _member_state(member: Data) -> str:
     if member["progress"] is None:
         return "healthy"
     return f"{int(member['progress'])} % caught up"
+
+
+def _number_cell(number: int | None, suffix: str = "") -> str:
+    return UNKNOWN if number is None else f"{number}{suffix}"
 
 
 def _size_cell(number: int | None) -> str:

@@ -40,7 +40,7 @@ class HostState(t.NamedTuple):
 
     now: float
     renew_before_days: int
-    # Each has a path, whether it is a CA, and its expiry.
+    # For each certificate: the path of its file, whether it is a CA, and its expiry.
     certificates: t.Sequence[tuple[str, bool, float]]
     jobs: t.Mapping[str, Status]
     successes: t.Mapping[str, float]
@@ -66,7 +66,8 @@ def _samples(state: HostState) -> t.Iterator[Sample]:
     # In descending order, the earliest expiry in a file overwrites the later ones.
     earliest = {(path, is_ca): expiry for path, is_ca, expiry in sorted(state.certificates, reverse=True)}
     for (path, is_ca), expiry in sorted(earliest.items()):
-        yield "certificate_expiry_timestamp_seconds", {"path": path, "kind": "ca" if is_ca else "leaf"}, expiry
+        certificate_kind = "ca" if is_ca else "leaf"
+        yield "certificate_expiry_timestamp_seconds", {"path": path, "kind": certificate_kind}, expiry
     for task, time in state.successes.items():
         yield "task_last_success_timestamp_seconds", {"task": task}, time
     for task, status in state.jobs.items():

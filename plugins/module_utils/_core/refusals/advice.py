@@ -32,8 +32,8 @@ class Advice:
     """Text for the operator in three wordings: for a module, a playbook, and a playbook on another tool's cluster.
 
     An omitted wording defaults to the previous argument. Each is stored as a list of remedies. `+`, `advise` and
-    `join_advice` combine text within a remedy, and `in_order` and `either` list several remedies. Formatting an Advice as a
-    string is an error: use `wording` to select a context.
+    `join_advice` combine text within a remedy, and `in_order` and `either` list several remedies. Formatting an Advice
+    as a string is an error: use `wording` to select a context.
     """
 
     def __init__(self, module: Content, playbook: Content | None = None, foreign: Content | None = None) -> None:

@@ -70,9 +70,10 @@ def duplicate_member(duplicate: Duplicate, is_alone: bool) -> Refusal:
         cause = "they were first started with etcd's defaults, and etcd ignores initial-cluster once it has data"
     else:
         cause = "one has a copy of another's data directory, or they were first started with the same settings"
+    next_step = _ONE_CLUSTER if is_alone else _STOP_COPY
     return Refusal(
         codes.SPLIT_BRAIN,
         f"separate etcd processes run as member {hex_id(duplicate.member_id)} ({', '.join(duplicate.places)}): {cause}",
-        _ONE_CLUSTER if is_alone else _STOP_COPY,
+        next_step,
         final=True,
     )

@@ -17,6 +17,8 @@ JOB_FAILED = "job_failed"
 
 
 class Failure(t.NamedTuple):
+    """An error after a change was made: its stable code, its cause, and what the operator should do next."""
+
     code: str
     message: str
     next_step: Text

@@ -104,11 +104,12 @@ def first_start_remedy(cluster: Cluster, member: Member) -> Text:
     if probe.listener in (model.CLIENT_PORT, model.OTHER_MEMBER):
         return advise("{} The member needs a peer port of its own: {}.", _describe_probe(probe), correction)
     if probe.listener:
+        evidence = f"A process already listens at {probe.url}." if probe.reachable else _describe_probe(probe)
         next_step = advise(
             "{} If the URL is wrong, {}. Otherwise check which process listens there, and read the log of etcd on "
             "that host. If etcd runs there with the data of another cluster or of an earlier member, stop it and move "
             "its data directory away. {}.",
-            f"A process already listens at {probe.url}." if probe.reachable else _describe_probe(probe),
+            evidence,
             correction,
             _START_AGAIN,
         )

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Builds the would_lose_quorum refusal, which lists the unhealthy voting members and how to fix each."""
+"""Refusals and advice for unhealthy voting members, and for changes that would lose quorum."""
 
 from __future__ import annotations
 
@@ -212,6 +212,7 @@ def unhealthy_voters(cluster: Cluster) -> list[tuple[Member, Diagnosis]]:
 
 
 def describe_unhealthy(cluster: Cluster) -> str:
+    """Returns text that lists the fault of each unhealthy voting member, and the pairs that cannot connect."""
     unhealthy = (f"{voter.label} {fault.description}" for voter, fault in unhealthy_voters(cluster))
     return "; ".join((*unhealthy, *describe_disconnected(cluster)))
 

@@ -22,10 +22,10 @@ SET_NAME = "set_name"
 
 
 class Command(t.NamedTuple):
-    """Something for the operator to do.
+    """A playbook run or a manual action that advice asks the operator to carry out.
 
     text: how it is printed.
-    action: the name of a playbook, or one of the actions above.
+    action: the name of a playbook, or one of this module's constants, such as RERUN or START.
     targets: the members or hosts that it acts on, unless it acts on the whole group.
     variables: role variables without their prefix, and their values.
     discards: whether it discards data or a member.
@@ -126,5 +126,6 @@ def remedy_of(data: t.Mapping[str, t.Any]) -> Remedy:
 
 
 def _command_of(data: t.Mapping[str, t.Any]) -> Command:
+    """Parses a command from the JSON form that `_command_data` returns."""
     variables = tuple((name, value) for name, value in data["variables"])
     return Command(data["text"], data["action"], tuple(data["targets"]), variables, data["discards"])

@@ -106,6 +106,7 @@ def promotion(member: Member) -> Advice:
 
 
 def manual_promotion(member_id: str) -> Command:
+    """Returns the etcdctl command that promotes a learner. `member_id` is hexadecimal, without `0x`."""
     return Command(f"etcdctl member promote {member_id}", remedy.PROMOTE, (f"0x{member_id}",))
 
 

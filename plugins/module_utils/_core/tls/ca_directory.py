@@ -31,11 +31,15 @@ class CaKey:
 
 @dataclass(frozen=True)
 class CaDirectory:
-    """The state of the private CA directory. `keys` is indexed by relative path without the suffix.
+    """The state of the directory that holds the role's private CAs.
 
-    `collection` is the installed collection that contains the directory, and `checkout` the git checkout that would
-    track it. `is_writable` is whether CAs can be created. `exposed` are the world-accessible directories and keys, and
-    `foreign` those that another user owns. `unable` is a reason, unrelated to the keys, that signing is impossible.
+    collection: the installed collection that contains the directory, if any.
+    checkout: the git checkout that would track the directory, if any.
+    is_writable: whether CAs can be created in it.
+    exposed: the directories and keys that every user can access.
+    foreign: such directories and keys that another user owns.
+    unable: a reason, unrelated to the keys, why signing is impossible; otherwise empty.
+    keys: the CA keys, by their relative paths without the suffix.
     """
 
     path: str
@@ -48,12 +52,12 @@ class CaDirectory:
     keys: t.Mapping[str, CaKey] = field(default_factory=dict)
 
     def paths_of(self, protection: str) -> list[str]:
-        """Returns the paths of the key files with this protection type."""
+        """Returns the paths of the CA keys with the given protection: PLAIN, PASSPHRASE, VAULT or UNREADABLE."""
         return [key.path for key in self.keys.values() if key.protection == protection]
 
 
 def protection_of(key: str | None) -> str:
-    """Detects the protection type from a key file's contents. `key` is None if the file is unreadable."""
+    """Returns how a private key is encrypted, from its file's text. `key` is None if the file is unreadable."""
     if key is None:
         return UNREADABLE
     if is_vault(key):

@@ -40,11 +40,14 @@ Reader = t.Callable[[str, str, str], Chain]
 
 @dataclass(frozen=True)
 class CaState:
-    """A cluster's CAs. All certificates are PEM text.
+    """A cluster's client CA (named `ca`) and peer CA (`peer-ca`). All certificates are PEM text.
 
-    By CA name, `trusted` has the certificates that members must trust, `signers` the signing CA's path, and `signing`
-    its certificate. `elsewhere` has CAs in other directories, to help locate lost ones. `certificates` has all private
-    CAs by path, and `usable` the paths of those whose key this run can use.
+    stage: how far a CA rotation has come.
+    trusted: the certificates that members must trust, by CA name.
+    signers, signing: the path and the certificate of the CA that signs, by CA name.
+    elsewhere: CA certificates in other directories, to help locate lost CAs.
+    certificates: all private CAs, by their paths in the CA directory.
+    usable: the paths of the CAs whose keys this run can use.
     """
 
     stage: str = SETTLED
@@ -74,6 +77,7 @@ class CaState:
 
     @property
     def exists(self) -> bool:
+        """Whether there is a certificate for both the client CA and the peer CA."""
         return all(self.trusted.get(name) for name in CAS)
 
     def bundle(self, name: str) -> str:

@@ -22,14 +22,15 @@ ROTATE_CA = "ca"
 
 @dataclass(frozen=True)
 class HostCertificates:
-    """A host's TLS state.
+    """The TLS files of a host, and the state of its etcd member.
 
-    `files` has the installed certificates and CA bundles by file name, and `given` the user-provided ones. `missing`
-    lists absent keys and certificates. `due` has the renewal reason by certificate kind, and `unusable` the kinds that
-    etcd cannot serve with.
-
-    `mark` is the running process's trust mark, and `outdated` the settings that changed since it started.
-    `starts_at_boot` means that the host has member data and an enabled unit.
+    mark: the digest of the CA bundles with which the running process started.
+    outdated: the settings that have changed since the process started.
+    files, given: the installed and the user-provided certificates and CA bundles, by file name.
+    missing: the file names of absent keys and certificates.
+    due: the reason for renewal, by kind of certificate (server, peer or client).
+    unusable: the kinds of certificates with which etcd cannot serve.
+    starts_at_boot: whether the host has member data and an enabled unit.
     """
 
     name: str
@@ -108,6 +109,7 @@ class HostPlan:
 
     @property
     def is_due(self) -> bool:
+        """Whether the host gets any new CA bundle or certificate."""
         return self.installs_ca or self.renews
 
 
@@ -135,16 +137,17 @@ class CaRecovery:
 
 
 class KeylessState(t.NamedTuple):
-    """The state of hosts that trust CAs with which the run cannot sign."""
+    """The state of the hosts' certificates, for a run that lacks the keys of the CAs that the hosts trust."""
 
     # By CA name, the certificates that every host trusts.
     common_cas: dict[str, str]
-    # By member name, why it needs a new certificate now.
+    # Why a host needs a new certificate now, by member name.
     unsigned: dict[str, str]
-    # The hosts that cannot connect with their files: those with a member, and the others.
+    # The members whose keys or certificates are missing or unusable.
     cut_off: list[str]
+    # The hosts without a member whose keys or certificates are missing or unusable.
     vacant: list[str]
-    # Whether the other members have a quorum.
+    # Whether the members that run with usable server and peer certificates are a quorum.
     is_serving: bool
     # Another directory that has the CAs, if one is known.
     found_in: str

@@ -96,7 +96,7 @@ def _plan_without_keys(
 def _plan_with_keys(
     ca: CaState, hosts: t.Sequence[HostCertificates], intent: RenewalIntent, read: Reader, now: float
 ) -> CertificatePlan | Refusal:
-    """Plans the certificates for a run that lacks no CA key that it needs.
+    """Plans the certificates and CA bundles for a run that has every CA key that it needs.
 
     Refuses new files with which the members would not trust each other.
     """
@@ -108,13 +108,14 @@ def _plan_with_keys(
         hosts = [_with_ca_expiry(ca, host, read, now) for host in hosts]
     stale_bundles = {host.name: _bundles_without_signer(ca, host, read) for host in hosts}
     # A bundle that lacks the signing CA is handled like an expired one, and is left out of the trust check.
-    hosts = [
-        replace(host, ca_expiry=CaExpiry(stale_bundles[host.name])) if stale_bundles[host.name] else host
-        for host in hosts
-    ]
+    hosts = [_with_expired_bundles(host, stale_bundles[host.name]) for host in hosts]
     plans = tuple(_plan_host(ca, host, intent) for host in hosts)
-    installed = [_installed_files(host, read) for host in hosts]
-    installed = [replace(files, bundles={}) if stale_bundles[files.name] else files for files in installed]
+    installed = []
+    for host in hosts:
+        files = _installed_files(host, read)
+        if stale_bundles[host.name]:
+            files = replace(files, bundles={})
+        installed.append(files)
     for host, plan in zip(hosts, plans):
         if not plan.is_due:
             continue
@@ -133,6 +134,13 @@ def _plan_with_keys(
         changes_trust=changes_trust(hosts, plans),
         switches_ca=any(_switches_ca(host, read) for host in hosts if host.serves_tls),
     )
+
+
+def _with_expired_bundles(host: HostCertificates, bundles: tuple[str, ...]) -> HostCertificates:
+    """Returns the host with these CA bundles as its only expired files; unchanged if `bundles` is empty."""
+    if not bundles:
+        return host
+    return replace(host, ca_expiry=CaExpiry(bundles))
 
 
 def _switches_ca(host: HostCertificates, read: Reader) -> bool:
@@ -215,8 +223,9 @@ def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates]
     expired_in_use = []
     for host in running:
         expired_in_use += [expiring for expiring in host.expiring if host.depends_on_expired(expiring)]
+    to_extend = () if intent.renew == DUE else expired
     return CaRecovery(
-        extend=() if intent.renew == DUE else expired,
+        extend=to_extend,
         restart=tuple(host.name for host in hosts if host.name in restart),
         causes=expiry_lines(expired_in_use, advice=""),
     )
@@ -250,7 +259,10 @@ def _expiry_warnings(
     intent: RenewalIntent,
     new_days: t.Mapping[str, float],
 ) -> tuple[str, ...]:
-    """Returns warnings about expiring certificates and CAs that this run leaves, except expired CAs that are in use."""
+    """Returns warnings about the expiring certificates and CAs that this run does not replace.
+
+    Expired CAs that a host depends on are left out. `new_days` has the days until each planned CA bundle expires.
+    """
     not_renewed = []
     for host, plan in zip(hosts, plans):
         for expiring in host.expiring:
@@ -292,10 +304,11 @@ def _planned_files(
 ) -> TlsFiles:
     """Returns the parsed CA bundles and new certificates that a host is to get."""
     files = {f"{name}.crt": ca.bundle(name) for name in CAS}
-    if plan.renews:
+    if plan.renews and intent.is_private:
         # A certificate that is not issued yet is represented by its signing CA.
-        issued = {f"{kind}.crt": ca.signing.get(name, "") for kind, name in CA_OF.items()}
-        files.update(issued if intent.is_private else host.given)
+        files.update({f"{kind}.crt": ca.signing.get(name, "") for kind, name in CA_OF.items()})
+    elif plan.renews:
+        files.update(host.given)
     return _parse_tls_files(host.name, {file: text for file, text in files.items() if text}, read, is_current=True)
 
 

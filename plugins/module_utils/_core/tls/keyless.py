@@ -89,6 +89,7 @@ def _check_hosts_trust_each_other(hosts: t.Sequence[HostCertificates], read: Rea
 
 
 def _refuse_untrusted(message: str, bundle: str) -> Refusal:
+    """Returns the refusal for hosts whose copies of a CA bundle disagree, in a run that cannot sign certificates."""
     return Refusal(
         codes.UNTRUSTED_CERTIFICATE,
         f"{message}, and this run cannot sign",
