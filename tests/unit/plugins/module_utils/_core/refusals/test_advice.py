@@ -73,7 +73,7 @@ def texts(node, contexts=advice.CONTEXTS):
         for context in advice.CONTEXTS:
             source = given.get(context, source)
             yield from texts(source, [context] if context in contexts else [])
-    elif called(node) == "managed":
+    elif called(node) == "unless_managed_elsewhere":
         yield from texts(node.args[0], [one for one in contexts if one != advice.FOREIGN])
     elif called(node) == "playbook" and isinstance(node.args[0], ast.Constant):
         yield f"quorum.etcd.{node.args[0].value}", contexts
