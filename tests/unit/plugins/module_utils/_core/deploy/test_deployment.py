@@ -601,6 +601,18 @@ def test_dual_scheme_requires_a_supporting_version(release, accept, outcome):
         assert ["Accepted version_bug" in warning for warning in found.warnings[:1]] == [True] * len(accept)
 
 
+def test_dual_scheme_keeps_the_refusals_of_a_deployment():
+    hosts = (running("m1"), running("m2"), with_data_of("m3", member="m1"))
+    assert deploy_dual_scheme(cluster(*voters(3), version="3.5.34"), hosts, NONE).code == "ambiguous_identity"
+
+
+def test_a_stopped_member_is_not_started_during_a_split_brain():
+    observed = cluster(healthy("m1"), healthy("m2"), dead("m3"))
+    hosts = (running("m1"), running("m2"), stopped("m3"))
+    assert verdict(observed, *hosts) == "start m3"
+    assert verdict(replace(observed, rival_leader_ids=(id_of("m1"), id_of("m2"))), *hosts) == "split_brain"
+
+
 def test_dual_scheme_check_needs_responding_members():
     hosts = (stopped("m1"), stopped("m2"), stopped("m3"))
     assert deploy_dual_scheme(None, hosts, NONE) == deploy(None, hosts, NONE)

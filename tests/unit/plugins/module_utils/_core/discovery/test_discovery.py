@@ -24,7 +24,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.launch
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.mounts import host_directories
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.origins import DISTRIBUTIONS, key_paths
-from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.units import Unit, directives_of, parse_units
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.units import (
+    Unit,
+    directives_of,
+    parse_units,
+    readable_variables,
+)
 
 from tests.unit.plugins.module_utils._core.discovery.files import FakeFiles
 
@@ -321,6 +326,18 @@ def test_the_unit_of_an_installed_distribution_is_not_a_second_member(one):
     }
     assert [found.name for found in instances(**host, embedded={one.name: True}) if found.problem] == ["other"]
     assert [found.name for found in instances(**host) if found.problem] == [one.unit, "other"]
+
+
+def test_a_distribution_without_its_configuration_file_is_not_understood():
+    (instance,) = instances(embedded={"k3s": True})
+    assert (instance.distribution, instance.settings) == ("k3s", {})
+    assert DISTRIBUTIONS["k3s"].config_file in instance.problem
+
+
+def test_readable_environment_files_override_the_variables_of_the_unit():
+    service = unit(environment={"A": "unit", "B": "unit"}, environment_files=("/denied", "/vars"))
+    files = FakeFiles({"/denied": PermissionError, "/vars": "B=file\n"})
+    assert readable_variables(service, files) == {"A": "unit", "B": "file"}
 
 
 def test_urls_have_etcds_defaults_and_no_sockets_or_wildcards():

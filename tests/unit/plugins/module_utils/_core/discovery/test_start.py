@@ -115,3 +115,8 @@ def test_a_container_has_the_paths_of_the_host():
     assert (found.binary, found.image) == ("", "example.org/etcd:v3.6")
     expected = {"data-dir": "/disk", "cert-file": "/ssl/c", "name": "n1", "max-wals": "3"}
     assert effective_settings(found.launch, dict) == expected
+
+
+def test_a_program_that_is_not_in_the_search_path_keeps_its_name():
+    assert start("/usr/bin/env PATH=/opt:/usr/bin etcd").binary == "/usr/bin/etcd"
+    assert start("/usr/bin/env PATH=/opt etcd").binary == "etcd"

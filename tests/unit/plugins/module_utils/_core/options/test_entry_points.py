@@ -80,6 +80,15 @@ def test_numbers_that_stand_for_text_get_a_warning_without_the_secret():
     assert "87654321" not in secret
 
 
+@pytest.mark.parametrize(
+    ("entry_point", "password", "count"), [("main", "s3cret", 1), ("main", "", 0), ("status", "s3cret", 0)]
+)
+def test_a_client_without_prefixes_gets_a_warning_only_if_authentication_is_deployed(entry_point, password, count):
+    variables = {"root_password": password, "clients": [{"name": "billing", "hosts": "n2", "dest": "/etc/billing"}]}
+    warnings = entry_points.warnings(*inputs(entry_point, variables))
+    assert ["billing" in warning for warning in warnings] == [True] * count
+
+
 def test_paths_on_the_controller_become_absolute():
     _, parsed, _ = inputs("main", {**GIVEN, "ca_cert": "found", "restore_from": "a.db", "backup_dir": ""})
     assert role_controller.absolute_paths(parsed.values, CONTROLLER) == {

@@ -246,3 +246,16 @@ def test_arbitrary_values_produce_messages_that_name_a_variable(variables):
 @pytest.mark.parametrize(("key", "count"), [("/client.key", 0), ("", 1)])
 def test_a_client_certificate_on_the_host_needs_its_key(key, count):
     assert len(problems({"etcd_cluster_host_client_cert": "/client.crt", "etcd_cluster_host_client_key": key})) == count
+
+
+@pytest.mark.parametrize(("unset", "count"), [("", 1), ("recipients", 0), ("schedule", 0), ("host_offsite_command", 0)])
+def test_an_offsite_command_must_name_the_copy_only_for_encrypted_scheduled_backups(unset, count):
+    backup = {
+        "recipients": ["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"],
+        "schedule": "daily",
+        "host_offsite_command": ["rclone", "copy", "/var/backups/etcd", "offsite:"],
+    }
+    if unset:
+        backup[unset] = ""
+    messages = problems({f"etcd_cluster_backup_{name}": value for name, value in backup.items()})
+    assert ["etcd_cluster_backup_host_offsite_command" in message for message in messages] == [True] * count

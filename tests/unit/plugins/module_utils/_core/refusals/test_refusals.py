@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan impo
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.masking import join_settings_check
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal as codes
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.quorum import describe_disconnected
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import (
     ACCEPTABLE,
     CODES,
@@ -36,6 +37,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
     dead_learner,
     downgrading,
     healthy,
+    id_of,
     learner,
     present,
     promoted,
@@ -265,3 +267,10 @@ def test_refusal_can_override_the_wait_policy():
 
 def test_public_state_values():
     assert (PRESENT, PROMOTED, ABSENT) == ("present", "promoted", "absent")
+
+
+def test_a_broken_link_to_a_learner_is_not_given_as_a_risk_to_quorum():
+    pairs = ((id_of("m2"), id_of("m4")), (id_of("m2"), id_of("m3")))
+    (phrase,) = describe_disconnected(cluster(*voters(3), learner("m4"), disconnected_pairs=pairs))
+    assert "m3" in phrase
+    assert "m4" not in phrase

@@ -177,6 +177,13 @@ def test_host_gets_missing_files(found, renew, gets):
     assert made.is_due == (made.installs_ca or made.renews)
 
 
+def test_a_given_certificate_is_installed_only_if_its_ca_is_trusted():
+    trusted = host(AT_REST, due={"server": "replaced"}, given={"server.crt": "renewed<old\n"})
+    untrusted = replace(trusted, given={"server.crt": "renewed<new\n"})
+    assert plan(given_cas(OLD), trusted, is_private=False).due == ("n1",)
+    assert refusal(given_cas(OLD), untrusted, is_private=False).code == "untrusted_certificate"
+
+
 def test_given_certificates_are_not_renewed():
     (made,) = plan(given_cas(OLD), host(AT_REST), is_private=False, renew=ALL).hosts
     assert not made.renews
