@@ -29,7 +29,7 @@ class GroupCertificates(CertificatePlanData, total=False):
     # The hosts that are planned as if they had no certificates, by member name. Each has the code, message and next
     # step of the refusal that applies if it is still a member.
     former: dict[str, list[str]]
-    # The fields of `Keyless`, if the hosts trust CAs with which the run cannot sign.
+    # The fields of `KeylessState`, if the hosts trust CAs with which the run cannot sign.
     keyless: Data
 
 
