@@ -131,6 +131,14 @@ def test_increments_on_a_host_are_not_transferred_for_its_own_replay(step_with):
     assert not step.args("member_replay collected")["request"]["stops_at_target"]
 
 
+@pytest.mark.parametrize("state", ["collected", "received"])
+def test_increments_are_staged_with_the_directories_of_the_member(step_with, state):
+    options = {"data_dir": "/srv/data", "wal_dir": "/srv/log"}
+    args = step_with(replaying(ends=(20, 9, 9), holder="h2", options=options)).args(f"member_replay {state}")
+
+    assert (args["data_dir"], args["wal_dir"], args["keep_staged"]) == ("/srv/data", "/srv/log/wal", True)
+
+
 def test_increments_go_to_the_host_with_the_longest_wal(step_with):
     step = step_with(replaying(ends=(20, 9, 9), holder="h2"))
 

@@ -136,6 +136,12 @@ def test_stage_is_renamed_once_within_the_ca_directory(name, old, new):
     assert record(name, cluster().context("h2")).args("ca_files")["renames"] == {f"/ca/{old}": f"/ca/{new}"}
 
 
+@pytest.mark.parametrize("name", ["ca.trust_new", "ca.replace_old"])
+def test_rotation_keeps_the_access_to_the_keys(name):
+    step = record(name, with_shared_ca(cluster()).context("h2"))
+    assert KEY_ACCESS.items() <= step.args("ca_files").items()
+
+
 def test_new_cas_replace_the_old_on_the_ca_host():
     step = record("ca.replace_old", cluster(ca_host="vault").context("h2"))
     assert arguments(step, "ca_files", "vault")["copies"] == {
