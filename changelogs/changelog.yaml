@@ -1208,6 +1208,9 @@ releases:
       - etcd_cluster role - the summary says whether a timer was installed, updated,
         restarted or corrected, and on which hosts. ``maintain`` reports freed space
         and disarmed alarms separately.
+      - etcd_cluster role, etcd_backup, etcd_snapshot - compare the history of a restored
+        cluster with a backup even if all of its keys have been rewritten. Retention
+        kept too many backups, and a replay omitted this comparison.
       - etcd_cluster role, etcd_cluster_plan - if only one database marks current
         members as removed, ``member_marked_removed`` advises replacing the member
         with that database, and not the marked ones.
