@@ -141,18 +141,20 @@ def _read_chunks(source: str) -> t.Iterator[bytes]:
 def _open_source(source: str) -> t.Iterator[t.BinaryIO]:
     """Yields a URL or a local file, opened for reading. Converts errors, also those in the block, to MirrorError."""
     try:
-        if "://" in source:
-            with urls.open_url(source, timeout=_STALL_SECONDS) as response:
-                yield response
-        else:
-            with open(source, "rb") as file:
-                yield file
+        with _open_url_or_file(source) as file:
+            yield file
     except _READ_ERRORS as error:
         cause = str(getattr(error, "strerror", "") or error)
         raise MirrorError(
             f"The controller cannot read {_hide_credentials(source)}: {_hide_credentials(cause)}. "
             "Check etcd_cluster_version, or set etcd_cluster_mirror to a URL or a directory that has the release."
         ) from error
+
+
+def _open_url_or_file(source: str) -> t.BinaryIO:
+    if "://" in source:
+        return urls.open_url(source, timeout=_STALL_SECONDS)
+    return open(source, "rb")
 
 
 def _verify_checksum(path: str, source: str, checksum: str) -> None:
