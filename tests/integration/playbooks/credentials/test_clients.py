@@ -81,7 +81,7 @@ def test_a_failed_reload_spares_the_other_hosts_and_is_repeated_first(site):
     site.reloads()
     site.shell("c2", "touch /broken")
     failure = site.failure("rotate_certificates")
-    attempted = [result for result in failure["results"] if not result.get("skipped")]
+    attempted = [result for result in failure["results"] if "skip_reason" not in result]
     assert attempted[-1]["error"]["code"] == "restart_failed"
     assert [reload[:2] for reload in site.reloads()] == [("orders", "c1")]
     site.shell("c2", "rm /broken")
