@@ -222,5 +222,6 @@ def test_a_second_cluster_on_the_hosts_has_the_same_directories_without_its_name
 
 
 def test_backups_in_the_selected_directory_cause_no_warning():
+    write("inventory/staging/hosts.yml")
     store(SHARED, backup_of=1)
     assert backup_warnings(run_with().options) == []
