@@ -53,6 +53,8 @@ class Waiter:
         self._counted_until = self._started
         self._code = ""
         self._code_since = self._started
+        self._policy = ""
+        self._policy_since = self._started
         self._pause = _FIRST_PAUSE
         self._watch: Watch | None = None
         self._stall: Stall | None = None
@@ -69,7 +71,8 @@ class Waiter:
         if learner_id and refusal.code in _LEARNER_CODES:
             self._watch_progress(refusal, cluster, learner_id, now)
         elapsed = now - self._code_since
-        is_over = now - self._started >= self._wait_timeout or elapsed >= self._limit_of(refusal, cluster, limit)
+        is_over_limit = now - self._policy_since >= self._limit_of(refusal, cluster, limit)
+        is_over = is_over_limit or now - self._started >= self._wait_timeout
         if (self._has_stalled(refusal.stall, now) or is_over) and elapsed >= refusal.min_wait:
             raise Refused(self._with_duration(refusal, elapsed))
         self._clock.sleep(self._pause)
@@ -110,6 +113,10 @@ class Waiter:
 
     def _record_wait(self, refusal: Refusal, now: float) -> None:
         """Updates the last entry of `waits`. A new refusal code begins a new entry, and resets the backoff."""
+        if refusal.code != self._code or refusal.retry_policy != self._policy:
+            # Each policy has its own limit: the election after a member's slow first start still gets its time.
+            self._policy = refusal.retry_policy
+            self._policy_since = now
         if refusal.code != self._code:
             if self._code not in _LEARNER_CODES:
                 self._watch = None

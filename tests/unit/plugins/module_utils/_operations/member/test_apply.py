@@ -23,7 +23,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
     Probe,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import ApplyFailed, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.waiting import UNKNOWN_CLUSTER, Waiter
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.waiting import (
+    ELECTION_WAIT_SECONDS,
+    UNKNOWN_CLUSTER,
+    Waiter,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import apply as apply_module
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import retries
 
@@ -667,3 +671,18 @@ def test_progress_restarts_the_limit_of_a_stalled_wait():
         clock.sleep(10)
     with pytest.raises(Refused):
         waiter.wait_out(refusal, UNKNOWN_CLUSTER)
+
+
+def test_the_election_after_a_slow_first_start_has_its_own_limit():
+    clock = Clock()
+    waiter = Waiter(clock, 120, 60)
+    election = Refusal("no_quorum", "", "")
+    waiter.wait_out(election._replace(passing=True), UNKNOWN_CLUSTER)
+    clock.sleep(3 * ELECTION_WAIT_SECONDS)
+
+    waiter.wait_out(election, UNKNOWN_CLUSTER)
+
+    clock.sleep(ELECTION_WAIT_SECONDS)
+    with pytest.raises(Refused):
+        waiter.wait_out(election, UNKNOWN_CLUSTER)
+    assert [wait.code for wait in waiter.waits] == ["no_quorum"]
