@@ -1224,11 +1224,14 @@ releases:
       - etcd_member - accepting ``another_learner`` no longer overrides ``member_unstarted``,
         and accepting ``learner_not_ready`` no longer promotes a learner that receives
         no entries.
+      - etcd_member - waits for the election after a new voting member's first start
+        has restored the quorum. It could refuse with ``no_quorum`` at that moment.
       - modules - a server certificate that is not valid yet points to the clocks
         instead of ``ca_cert``.
       - remove, maintain, uninstall, downgrade - no longer warn of findings that the
         run resolves, such as a dead member that is being removed. ``maintain`` ends
         with the findings that remain.
+      - restore_keys - warns that ``etcd_cluster_forget`` has no effect.
       - status, check - if only a wrong clock makes a certificate invalid, the next
         step is to correct the clock, and no longer to renew it or to replace the
         CAs. A clock that is ahead gives ``certificate_unusable`` instead of ``certificate_expired``.

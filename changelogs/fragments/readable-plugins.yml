@@ -7,3 +7,6 @@ bugfixes:
   - etcd_cluster role - the largest key prefixes of a full database include the keys from before a restore.
   - etcd_cluster role, etcd_backup, etcd_snapshot - compare the history of a restored cluster with a backup even if all
     of its keys have been rewritten. Retention kept too many backups, and a replay omitted this comparison.
+  - etcd_member - waits for the election after a new voting member's first start has restored the quorum. It could
+    refuse with ``no_quorum`` at that moment.
+  - restore_keys - warns that ``etcd_cluster_forget`` has no effect.

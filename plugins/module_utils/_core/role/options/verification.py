@@ -69,11 +69,22 @@ def verify_options(inputs: Inputs, render_unit: t.Callable[[], str]) -> Verified
         problems = entry_points.comparison_problems(inputs.parsed, inputs.discovered.defaults, is_foreign)
         can_render = not (is_foreign or problems)
     return Verified(
-        warnings=[*entry_points.warnings(scope, inputs.parsed, inputs.secrets), *ownership, *address_warnings(options)],
+        warnings=[
+            *entry_points.warnings(scope, inputs.parsed, inputs.secrets),
+            *ownership,
+            *address_warnings(options),
+            *_unused_confirmation_warnings(inputs),
+        ],
         takeover=takeover_notes(options, unit) if unit else [],
         problems=problems,
         can_render=can_render,
     )
+
+
+def _unused_confirmation_warnings(inputs: Inputs) -> t.Iterator[str]:
+    """Yields a warning if a key restore has the confirmation for a whole restore, which the user may have intended."""
+    if operation_of(inputs.options).copies_keys and inputs.parsed.values.get("etcd_cluster_forget"):
+        yield "etcd_cluster_forget is ignored: a key restore does not replace the cluster."
 
 
 def _invalid_input(inputs: Inputs) -> list[Refusal]:

@@ -78,3 +78,12 @@ def test_only_an_adoption_compares_the_units():
 
 def test_a_warning_of_the_parser_is_passed_on():
     assert ["etcd_cluster_name" in warning for warning in verified("main", name=7).warnings] == [True]
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "forget", "warns"),
+    [("restore_keys", "etcd", True), ("restore_keys", "", False), ("restore", "etcd", False)],
+)
+def test_a_key_restore_reports_the_confirmation_of_a_whole_restore(entry_point, forget, warns):
+    warnings = verified(entry_point, forget=forget).warnings
+    assert any("etcd_cluster_forget" in warning for warning in warnings) == warns
