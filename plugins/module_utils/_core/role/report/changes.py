@@ -158,13 +158,24 @@ def _job_lines(run: Run) -> t.Iterator[str]:
 
 
 def _job_changes(run: Run, host_run: Run) -> t.Iterator[str]:
-    """Yields a phrase for each timer job that the run has installed, changed or removed on one host."""
-    if host_run.scheduled and is_unreported_change(run, host_run.scheduled):
-        for name, change in host_run.scheduled["changes"].items():
-            yield f"{_JOB_WORDS[change]} the {KINDS[name].title}"
-    for words, result in (("Corrected the timer of", host_run.corrected), ("Removed", host_run.unscheduled)):
-        if result and is_unreported_change(run, result):
-            yield from (f"{words} the {KINDS[name].title}" for name in result["jobs"])
+    """Yields a phrase for each timer job that the run has installed, changed or removed on one host.
+
+    `host_run` has the results of that host's tasks. Changes that an earlier summary has reported are left out.
+    """
+    installation = host_run.scheduled
+    if installation and is_unreported_change(run, installation):
+        for job_name, change in installation["changes"].items():
+            yield f"{_JOB_WORDS[change]} the {KINDS[job_name].title}"
+
+    correction = host_run.corrected
+    if correction and is_unreported_change(run, correction):
+        for job_name in correction["jobs"]:
+            yield f"Corrected the timer of the {KINDS[job_name].title}"
+
+    removal = host_run.unscheduled
+    if removal and is_unreported_change(run, removal):
+        for job_name in removal["jobs"]:
+            yield f"Removed the {KINDS[job_name].title}"
 
 
 def _notable_changes(run: Run) -> t.Iterator[tuple[str, str]]:
