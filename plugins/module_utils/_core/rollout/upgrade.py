@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from ..deploy import upgrade_checks
 from ..deploy.deployment import TAKE_SNAPSHOT, Deployment, Verdict
 from ..deploy.move import Move
-from ..deploy.upgrade_checks import UpgradeRequest
+from ..deploy.upgrade_request import UpgradeRequest
 from ..member import pending_changes
 from ..member.plan_warnings import promotion_warnings, untested_warnings
 from ..member.rolling import gate
