@@ -11,17 +11,16 @@ import sys
 import time
 import typing as t
 
-from .._core.config.environment import environment_of, settings_for
-from .._core.config.sources import CONFIG_FILE, Settings, changed_settings, process_settings
-from .._core.discovery.launch import Launch, settings_without_file
+from .._core.config.environment import environment_of
+from .._core.config.sources import CONFIG_FILE
+from .._core.discovery.launch import Launch
 from .._core.discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from .._core.discovery.units import hardening_of
-from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
 from .._core.tls.trust import TRUST_MARK, bundle_digest
 from .._formats.pki.pem import certificates_only
 from .._operations.cluster.exceptions import Refused
-from .._operations.data.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside_directories, wal_directory
+from .._operations.data.data_dir import is_in_use, set_aside_directories
 from .._operations.data.database_file import read_database
 from .._operations.data.raft_votes import read_votes
 from .._operations.discovery.host_files import read_text
@@ -40,11 +39,20 @@ from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
 from .._operations.host.programs import Runner, binary_version
 from .._operations.host.service import Service, can_sandbox, find_service
-from .._operations.host.service_environment import marker_variables, read_environment_file, settings_needing_restart
+from .._operations.host.service_environment import marker_variables, settings_needing_restart
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
 from .commands import runner_of
 from .etcd_module import DEPRECATED, VERBATIM, UnloggedModule
+from .host_info_settings import (
+    current_settings,
+    first_start_data,
+    prior_config,
+    read_variables,
+    setting_changes,
+    settings_file_in_use,
+)
+from .host_info_storage import describe_data_dir, raft_files_data
 
 Result = t.Dict[str, t.Any]
 
@@ -137,13 +145,13 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     began = time.time()
     service = _find_etcd_service(params, run)
     if params["evidence"] and params["settings_file"]:
-        params = {**params, "settings_file": _settings_file_in_use(params["settings_file"], service)}
+        params = {**params, "settings_file": settings_file_in_use(params["settings_file"], service)}
     # The environment of another tool's process says nothing about the role's settings.
     managed_pid = 0 if params["supervisor"] else service.pid
     launch = running_launch(managed_pid) if managed_pid else None
     # A unit that has started a container may have no process of its own.
     is_running = bool(service.pid) or (bool(params["supervisor"]) and is_in_use(params["data_dir"]))
-    first_start = _read_variables(params["first_start_file"])
+    first_start = read_variables(params["first_start_file"])
     # The version that a restart would start, which may differ from the running one.
     release = binary_version(run, params["program"])
     trust = _trust_data(params["trust_files"])
@@ -157,14 +165,14 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "name": params["name"],
             "peer_urls": params["peer_urls"],
             "client_urls": params["client_urls"],
-            "data_dir": _describe_data_dir(params["data_dir"], wal_dir, is_running=is_running),
+            "data_dir": describe_data_dir(params["data_dir"], wal_dir, is_running=is_running),
             "running": is_running,
             "outdated": settings_needing_restart(managed_pid, desired_environment) if managed_pid else [],
-            "changes": _setting_changes(params, launch, release),
-            "first_start": _first_start_data(first_start),
-            "past": _prior_config(params, launch),
+            "changes": setting_changes(params, launch, release),
+            "first_start": first_start_data(first_start),
+            "past": prior_config(params, launch),
             "release": release or None,
-            "raft_files": _raft_files_data(params) if params["raft_files"] else None,
+            "raft_files": raft_files_data(params) if params["raft_files"] else None,
         },
         "history": _history_data(params) if params["history_file"] else None,
         "service": _service_data(params, run, service, managed_pid),
@@ -237,17 +245,6 @@ def _jobs_data(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     return {"backups": backups, "jobs": jobs}
 
 
-def _settings_file_in_use(path: str, service: Service) -> str:
-    """Returns the unit's environment file that has the same file name as `path`, or else `path`."""
-    # The unit may read the file from another directory than that of the inventory.
-    for line in service.property_value("EnvironmentFiles").splitlines():
-        # systemd appends " (ignore_errors=...)" to each path.
-        environment_file = line.rpartition(" (")[0]
-        if os.path.basename(environment_file) == os.path.basename(path):
-            return environment_file
-    return path
-
-
 def _diagnostic_evidence(
     params: t.Mapping[str, t.Any], run: Runner, service: Service, launch: Launch | None, release: str, began: float
 ) -> Result:
@@ -255,7 +252,7 @@ def _diagnostic_evidence(
     # Only a diagnosis needs it.
     from .._operations.evidence.collect import Subject, collect_evidence  # pylint: disable=import-outside-toplevel
 
-    current = _current_settings(params, launch)
+    current = current_settings(params, launch)
     settings = {} if CONFIG_FILE in current else current
     failing_program = "" if release else params["program"]
     subject = Subject(
@@ -338,39 +335,6 @@ def _dependents_data(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     return {"dependents": sorted(units), "dependents_recorded": os.path.exists(record_path(supervisor["name"]))}
 
 
-def _file_settings(params: t.Mapping[str, t.Any]) -> Settings:
-    """Returns the etcd settings in the environment file `settings_file`."""
-    return process_settings((), _read_variables(params["settings_file"]))
-
-
-def _read_variables(environment_file: str | None) -> t.Mapping[str, str]:
-    if not environment_file:
-        return {}
-    return read_environment_file(environment_file)
-
-
-def _current_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
-    """Returns the settings of the running etcd process, or else those with which it would start."""
-    if launch:
-        return process_settings(launch.arguments, launch.environment)
-    return _file_settings(params)
-
-
-def _replaced_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
-    """Returns the discovered settings of another tool's unit; empty once the role's unit has started the process."""
-    if launch is not None and "QUORUM_ETCD_UNIT" in launch.environment:
-        return {}
-    return dict(params["replaced_settings"])
-
-
-def _setting_changes(params: t.Mapping[str, t.Any], launch: Launch | None, release: str) -> Result:
-    """Returns the old and new value of each flag that the option `settings` changes; empty if a side is unknown."""
-    old_settings = _replaced_settings(params, launch) or _current_settings(params, launch)
-    if not old_settings or not params["settings"]:
-        return {}
-    return changed_settings(old_settings, settings_for(params["settings"], release))
-
-
 def _certificate_data(options: t.Mapping[str, t.Any]) -> Result:
     """Returns why a certificate needs renewal, if it does, and whether it is still usable."""
     spec = CertificateSpec(
@@ -429,98 +393,3 @@ def _job_status(run: Runner, timer: str, directory: str) -> Result | None:
     from .._operations.host.job_status import find_schedule  # pylint: disable=import-outside-toplevel
 
     return find_schedule(run, timer, directory)
-
-
-def _prior_config(params: t.Mapping[str, t.Any], launch: Launch | None) -> Result:
-    """Returns the files and directories which show that the host was configured as a member before."""
-    data_dir, wal_dir = _data_and_wal_dirs(_configured_settings(params, launch))
-    running_settings = settings_without_file(launch) if launch else {}
-    process_data_dir, process_wal_dir = _data_and_wal_dirs(running_settings)
-    return {
-        "files": [path for path in params["member_files"] if os.path.exists(path)],
-        "data_dir": data_dir or None,
-        "process_data_dir": process_data_dir or None,
-        "holds_data": bool(data_dir) and not inspect_data_dir(data_dir).is_vacant,
-        "wal_dir": wal_dir or None,
-        "process_wal_dir": process_wal_dir or None,
-        "holds_log": bool(wal_dir) and has_wal(wal_dir),
-        "unfinished": bool(params["unfinished_file"]) and os.path.exists(params["unfinished_file"]),
-    }
-
-
-def _configured_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
-    """Returns the settings in `settings_file`, or those of another tool's unit for the same data directory."""
-    in_file = _file_settings(params)
-    replaced = _replaced_settings(params, launch)
-    is_same_member = replaced.get("data-dir") == os.path.normpath(params["data_dir"])
-    if in_file and is_same_member:
-        # Another tool may have a file at the path of the role's, whose values its unit overrides or ignores.
-        return replaced
-    return in_file
-
-
-def _data_and_wal_dirs(settings: Settings) -> tuple[str, str]:
-    """Returns the data directory and the WAL directory in etcd's settings; each is empty if unknown."""
-    data_dir = settings.get("data-dir", "")
-    wal_dir = settings.get("wal-dir", "")
-    if not (data_dir or wal_dir):
-        return "", ""
-    return data_dir and os.path.normpath(data_dir), wal_directory(data_dir, wal_dir)
-
-
-def _describe_data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
-    """Returns the state and IDs of a data directory, and for a stopped member the versions in its database."""
-    directory = inspect_data_dir(path, wal_dir)
-    # A running member reports its versions through the API, which is cheaper.
-    database = None
-    if not is_running and directory.state == DATA:
-        database = read_database(path)
-    return {
-        "path": os.path.normpath(path),
-        "wal_dir": wal_directory(path, wal_dir),
-        "state": directory.state,
-        "member_id": hex_id(directory.member_id) if directory.member_id else None,
-        "cluster_id": hex_id(directory.cluster_id) if directory.cluster_id else None,
-        "storage_version": database.storage_version if database else None,
-        "cluster_version": database.cluster_version if database else None,
-        "reason": directory.reason or None,
-    }
-
-
-def _raft_files_data(params: t.Mapping[str, t.Any]) -> Result:
-    """Returns what an upgrade must know from the Raft files and the database. `reason` says why a read has failed."""
-    # Only an upgrade needs it.
-    from .._operations.data.raft_files import examine_raft_files  # pylint: disable=import-outside-toplevel
-
-    raft_files = examine_raft_files(params["data_dir"], params["wal_dir"] or "")
-    database = read_database(params["data_dir"])
-    if database:
-        stored_index = database.consistent_index or 0
-        removed_ids = database.removed or ()
-        problem = raft_files.reason or None
-    else:
-        stored_index = 0
-        removed_ids = ()
-        # Without the database the removed members are unknown, and an upgrade needs them.
-        problem = raft_files.reason or "the database cannot be read"
-    return {
-        "snapshot_index": raft_files.snapshot_index,
-        "last_v2_request_index": raft_files.last_v2_request_index,
-        "last_v2_read_index": raft_files.last_v2_read_index,
-        "v2_keys": list(raft_files.v2_keys),
-        "last_index": raft_files.last_index,
-        "last_change_index": raft_files.last_change_index,
-        "stored_index": stored_index,
-        "removed": [hex_id(member_id) for member_id in removed_ids],
-        "reason": problem,
-    }
-
-
-def _first_start_data(variables: t.Mapping[str, str]) -> Result | None:
-    """Returns the initial cluster settings in etcd's environment variables, or None if they have none."""
-    if "ETCD_INITIAL_CLUSTER" not in variables:
-        return None
-    return {
-        "initial_cluster": variables["ETCD_INITIAL_CLUSTER"],
-        "state": variables.get("ETCD_INITIAL_CLUSTER_STATE", ""),
-    }

@@ -1,0 +1,64 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The parts of etcd_host_info's result that describe the data directory and the Raft files."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from .._core.state.hosts import DATA
+from .._core.state.model import hex_id
+from .._operations.data.data_dir import inspect_data_dir, wal_directory
+from .._operations.data.database_file import read_database
+
+Result = t.Dict[str, t.Any]
+
+
+def describe_data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
+    """Returns the state and IDs of a data directory, and for a stopped member the versions in its database."""
+    directory = inspect_data_dir(path, wal_dir)
+    # A running member reports its versions through the API, which is cheaper.
+    database = None
+    if not is_running and directory.state == DATA:
+        database = read_database(path)
+    return {
+        "path": os.path.normpath(path),
+        "wal_dir": wal_directory(path, wal_dir),
+        "state": directory.state,
+        "member_id": hex_id(directory.member_id) if directory.member_id else None,
+        "cluster_id": hex_id(directory.cluster_id) if directory.cluster_id else None,
+        "storage_version": database.storage_version if database else None,
+        "cluster_version": database.cluster_version if database else None,
+        "reason": directory.reason or None,
+    }
+
+
+def raft_files_data(params: t.Mapping[str, t.Any]) -> Result:
+    """Returns what an upgrade must know from the Raft files and the database. `reason` says why a read has failed."""
+    # Only an upgrade needs it.
+    from .._operations.data.raft_files import examine_raft_files  # pylint: disable=import-outside-toplevel
+
+    raft_files = examine_raft_files(params["data_dir"], params["wal_dir"] or "")
+    database = read_database(params["data_dir"])
+    if database:
+        stored_index = database.consistent_index or 0
+        removed_ids = database.removed or ()
+        problem = raft_files.reason or None
+    else:
+        stored_index = 0
+        removed_ids = ()
+        # Without the database the removed members are unknown, and an upgrade needs them.
+        problem = raft_files.reason or "the database cannot be read"
+    return {
+        "snapshot_index": raft_files.snapshot_index,
+        "last_v2_request_index": raft_files.last_v2_request_index,
+        "last_v2_read_index": raft_files.last_v2_read_index,
+        "v2_keys": list(raft_files.v2_keys),
+        "last_index": raft_files.last_index,
+        "last_change_index": raft_files.last_change_index,
+        "stored_index": stored_index,
+        "removed": [hex_id(member_id) for member_id in removed_ids],
+        "reason": problem,
+    }
