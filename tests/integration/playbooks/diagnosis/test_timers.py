@@ -106,7 +106,8 @@ def test_a_full_database_is_repaired_although_the_alarm_blocks_the_lock(site):
     site.shell("n1", f"for _ in $(seq 32); do {PUT}; done; {FILL}")
     assert metrics(site)["alarm", "NOSPACE"] == 1
     began = time.time()
-    assert outcomes(fire(site)) == {"done"}
+    # A timer that has defragmented its member waits only a few seconds for the last one, which disarms the alarm.
+    assert outcomes(fire(site)) - {"cluster_unsettled"} == {"done"}
     events = defragmentations(site, began)
     assert (events[::2], sorted(events[::2])) == (events[1::2], list(NAMES))
     assert metrics(site)["alarm", "NOSPACE"] == 0
