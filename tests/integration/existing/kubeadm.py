@@ -13,7 +13,7 @@ import yaml
 from etcd_testbed import waiting
 from tests.integration.existing import kubelet, kubernetes_downloads
 from tests.integration.existing.api_server import ApiServer
-from tests.integration.existing.grpc_client import GrpcCluster, decode
+from tests.integration.existing.grpc_client import GrpcCluster
 from tests.integration.existing.layout import Layout, on_each
 
 PKI = "/etc/kubernetes/pki"
@@ -93,10 +93,18 @@ class Kubeadm(Layout):
 
     def _join(self, host, member):
         learner = {1: host.url(2380), 2: True}
-        added = waiting.for_answer(f"{host.name} to be added", lambda: member.call("Cluster/MemberAdd", learner))
+        waiting.for_change(
+            f"{host.name} to be added", lambda: member.call("Cluster/MemberAdd", learner), waiting.ALREADY_ADDED
+        )
         self._write_manifests(host)
-        promotion = {1: decode(added[2][0])[1][0]}
-        waiting.for_answer(f"{host.name} to be promoted", lambda: member.call("Cluster/MemberPromote", promotion))
+        members = waiting.for_answer("the member list", member.member_list)
+        [learner_id] = [listed["ID"] for listed in members if listed["isLearner"]]
+        promotion = {1: learner_id}
+        waiting.for_change(
+            f"{host.name} to be promoted",
+            lambda: member.call("Cluster/MemberPromote", promotion),
+            waiting.ALREADY_PROMOTED,
+        )
 
     def _write_manifests(self, host):
         if self.certificate_dir != f"{PKI}/etcd":

@@ -63,7 +63,9 @@ def grow_and_shrink(cluster: Cluster) -> int:
     learner, gateway = cluster.learners[0], cluster.leader.gateway
     gateway.call("/kv/deleterange", {"key": base64.b64encode(b"key3").decode()})
     gateway.call("/kv/compaction", {"revision": str(cluster.revision() - 5)})
-    waiting.for_answer("the learner to be promoted", lambda: gateway.member_promote(learner.member_id or 0))
+    waiting.for_change(
+        "the learner to be promoted", lambda: gateway.member_promote(learner.member_id or 0), waiting.ALREADY_PROMOTED
+    )
     away = next(member for member in cluster.followers if member is not learner)
     removed = away.member_id or 0
     gateway.member_remove(removed)

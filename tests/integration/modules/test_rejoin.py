@@ -33,10 +33,15 @@ def test_a_fenced_member_does_not_start_and_a_joined_one_catches_up(version, wri
         assert member.exit_code != 0
 
         leader.gateway.member_remove(old_id)
-        new_id = waiting.for_answer("the addition", lambda: leader.gateway.member_add([member.peer_url], learner=True))
+        waiting.for_change(
+            "the addition", lambda: leader.gateway.member_add([member.peer_url], learner=True), waiting.ALREADY_ADDED
+        )
+        [new_id] = [listed["ID"] for listed in leader.gateway.member_list() if listed["isLearner"]]
         data.join(new_id, leader.status()["cluster_id"])
         member.restart(wait=False, **alone)
-        waiting.for_answer("the promotion", lambda: cluster.leader.gateway.member_promote(new_id))
+        waiting.for_change(
+            "the promotion", lambda: cluster.leader.gateway.member_promote(new_id), waiting.ALREADY_PROMOTED
+        )
         for _start in range(2):
             found = waiting.for_answer("a read", lambda: member.gateway.range("key"))[1]
             assert found["key"][0] == str(writes - 1)

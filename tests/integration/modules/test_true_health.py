@@ -75,7 +75,9 @@ def test_the_outdated_database_of_a_voter_that_returns_by_snapshot_costs_no_vote
         promoted.join(learner=True)
         waiting.until("the learner", lambda: None if len(returning.own_list()) == 4 else "it is not listed")
         returning.stop()
-        waiting.for_answer("the promotion", lambda: cluster.leader.gateway.member_promote(promoted.member_id))
+        waiting.for_change(
+            "the promotion", lambda: cluster.leader.gateway.member_promote(promoted.member_id), waiting.ALREADY_PROMOTED
+        )
         fill_log(cluster)
         for _start in range(2):
             returning.restart()

@@ -20,6 +20,11 @@ LONGEST_POLL_SECONDS = 0.05
 """Upper limit of the backoff. Polling also puts load on the polled process."""
 GROWTH = 1.2
 
+# etcd's errors for a membership change that it has already applied.
+ALREADY_ADDED = "etcdserver: Peer URLs already exists"
+ALREADY_PROMOTED = "etcdserver: can only promote a learner member"
+ALREADY_REMOVED = "etcdserver: member not found"
+
 
 class NotInTime(Exception):
     """A wait timed out. The message gives the condition and the last observation."""
@@ -49,3 +54,17 @@ def for_answer(what: str, ask: Callable[[], T], timeout: float = DEADLINE_SECOND
 
     until(what, check, timeout)
     return answers[0]
+
+
+def for_change(what: str, request: Callable[[], object], already_done: str, timeout: float = DEADLINE_SECONDS) -> None:
+    """Retries a request that is not idempotent until it succeeds, or fails with the error ``already_done``."""
+
+    def attempt() -> None:
+        try:
+            request()
+        except GatewayError as error:
+            # A request that timed out may have been applied, in which case etcd rejects the retry.
+            if error.message != already_done:
+                raise
+
+    for_answer(what, attempt, timeout)

@@ -62,11 +62,11 @@ def test_lost_data_and_a_failed_join(site):
 def test_a_removed_member(site, is_added_again):
     member_id = next(one["ID"] for one in site.cluster.member_list() if one["name"] == "n1")
     other = site.cluster.gateway_of(site.cluster.endpoints[1])
-    waiting.for_answer("the removal", lambda: other.member_remove(member_id))
+    waiting.for_change("the removal", lambda: other.member_remove(member_id), waiting.ALREADY_REMOVED)
     site.shell("n1", until("! pgrep -x etcd"))
     if is_added_again:
         peer_urls = [f"https://{site.address('n1')}:2380"]
-        waiting.for_answer("the addition", lambda: other.member_add(peer_urls))
+        waiting.for_change("the addition", lambda: other.member_add(peer_urls), waiting.ALREADY_ADDED)
     assert follow(site, cause_of(site, "member_removed", "n1")) == ["deploy"]
 
 
