@@ -175,7 +175,8 @@ def test_lease_that_expires_in_the_temporary_etcd_fails_the_replay(cluster, tmp_
     granted = raft_index_of(str(backup)) + 1
     host.archive()
     pending = isolated_member._why_not_applied
-    # The temporary etcd also applies the entry of its election and its member's attributes.
-    monkeypatch.setattr(isolated_member, "_why_not_applied", lambda directory, index: pending(directory, index + 3))
+    # Keep the temporary etcd running until it has revoked one lease.
+    monkeypatch.setattr(isolated_member, "_APPLIED_METRIC", "etcd_debugging_lease_revoked_total")
+    monkeypatch.setattr(isolated_member, "_why_not_applied", lambda directory, _index: pending(directory, 1))
 
     assert replay(cluster, backup, str(granted))[0].json["error"]["code"] == "server_error"
