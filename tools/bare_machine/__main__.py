@@ -45,7 +45,6 @@ PYTEST_ADDOPTS = "--ignore-glob=tests/unit/plugins --ignore-glob=tests/unit/test
 COMMAND_TIMEOUT = 900
 EXIT_TIMEOUT = 30
 COLUMNS = 80
-LAST_LINES = 60
 
 
 def _demo_problems(lines: list[str]) -> list[str]:
@@ -121,7 +120,7 @@ def run(container: Container, command: str) -> bool:
     problems += [f"leftover process: {process}" for process in left]
     print(f"{'FAILED' if problems else 'ok':6} {command:24} {ended - started:6.1f} s", flush=True)
     if problems:
-        print("\n".join(f"  | {line}" for line in (*lines[-LAST_LINES:], *problems)), flush=True)
+        print("\n".join(f"  | {line}" for line in (*lines, *problems)), flush=True)
     return not problems
 
 
