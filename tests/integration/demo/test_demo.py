@@ -63,7 +63,7 @@ def running_below(directory: Path) -> list[str]:
 
 def test_the_demo_ends_well_in_80_columns_without_colours_and_leaves_nothing(directory):
     done = subprocess.run(DEMO, cwd=ROOT, env=environment(directory), capture_output=True, text=True, check=False)
-    assert (done.returncode, done.stderr) == (0, "")
+    assert (done.returncode, done.stderr) == (0, ""), done.stdout
     assert re.search(r"^ +0  acknowledged writes lost$", done.stdout, re.MULTILINE)
     assert "would_lose_quorum" in done.stdout
     assert [line for line in done.stdout.splitlines() if len(line) > COLUMNS] == []
