@@ -7,10 +7,11 @@ import re
 
 import pytest
 
+from etcd_testbed.docker import ssh
 from tests.integration.playbooks.deployment import prepared
 from tests.integration.playbooks.diagnosis.test_timers import FILL, fire, outcomes
 from tests.support.next_steps import step_of
-from tests.support.site import codes
+from tests.support.site import codes, shared_directory
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -116,7 +117,11 @@ def test_no_timer_defragments_a_member_without_room(site):
 
 def test_status_and_check_need_no_room_for_temporary_files(site):
     directories = "/tmp /var/tmp /root"
+    site.shell("n1", "cp -a /root/.ssh /run/root-ssh")
     site.shell("n1", f"for d in {directories}; do mount -t tmpfs -o size=4k full $d; done")
+    # The mount hides the authorized keys, which sshd reads for every new connection.
+    site.shell("n1", "chmod 700 /root && ln -s /run/root-ssh /root/.ssh")
+    ssh.disconnect(shared_directory(site.folder))
     try:
         assert site.failures("status") == []
         # Ansible now fails in another way.
