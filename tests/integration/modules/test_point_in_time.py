@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import json
 import subprocess
@@ -64,6 +65,24 @@ def wait_stored(cluster):
         return ", ".join(name for name, one in stored.items() if not one or one.revision < revision) or None
 
     waiting.until("the databases", behind)
+
+
+def kill_all_with_uncommitted_deletion(cluster, key):
+    """Kills every member, leaving the key's deletion only in the leader's WAL."""
+    leader = cluster.leader
+    for member in cluster.followers:
+        member.kill()
+    _start, last_index = read_span(str(leader.data_dir), "")
+    # The leader steps down after an election timeout, which can be too short to start etcdctl.
+    with pytest.raises(TimeoutError):
+        leader.gateway.call("/kv/deleterange", {"key": base64.b64encode(key).decode()}, timeout=1)
+
+    def missing():
+        span = read_span(str(leader.data_dir), "")
+        return None if span and span[1] > last_index else f"the entries {span}"
+
+    waiting.until("the deletion in the leader's WAL", missing)
+    leader.kill()
 
 
 def choose(backup, members, until="end"):
@@ -164,16 +183,12 @@ def test_a_deletion_is_listed_and_undone_after_a_compaction(version, tmp_path):
 
 
 @pytest.mark.follows("entry_not_committed")
-@pytest.mark.etcd(size=3, timing="fast")
+@pytest.mark.etcd(size=3, timing="default")
 def test_end_has_the_last_acknowledged_write_and_no_uncommitted_one_without_any_database(cluster, tmp_path):
     backup = save(cluster, tmp_path / "backup.db")
     put_many(cluster, "key", 10)
     expected, deposed = save(cluster, tmp_path / "expected.db"), cluster.leader
-    for member in cluster.followers:
-        member.kill()
-    command = [releases.find(cluster.version).etcdctl, "--endpoints", deposed.client_url, "--command-timeout=300ms"]
-    assert subprocess.run([*command, "del", "--prefix", "key"], capture_output=True, check=False).returncode
-    deposed.kill()
+    kill_all_with_uncommitted_deletion(cluster, b"key0")
     for member in cluster.members:
         zero_database(member)
 

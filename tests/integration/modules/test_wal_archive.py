@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import subprocess
 import time
 
 import pytest
@@ -16,7 +15,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore im
 
 from etcd_testbed import Cluster, releases
 from tests.integration.modules.driver import run_main
-from tests.integration.modules.test_point_in_time import contents, put_many, save, wait_stored
+from tests.integration.modules.test_point_in_time import (
+    contents,
+    kill_all_with_uncommitted_deletion,
+    put_many,
+    save,
+    wait_stored,
+)
 from tests.support.archives import ArchivingHost, archived_option, collect_for
 from tests.support.differences import one_of_each_minor
 from tests.support.raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
@@ -101,18 +106,14 @@ def test_increments_have_the_keys_leases_and_users(version, tmp_path, monkeypatc
         assert restored(cluster, backup, str(raft_index_of(str(latest))), cluster.leader) == contents(latest)
 
 
-@pytest.mark.etcd(size=3, timing="fast")
+@pytest.mark.etcd(size=3, timing="default")
 def test_entries_of_a_deposed_leader_are_not_archived(cluster, tmp_path):
     deposed = cluster.leader
     followers = cluster.followers
     host = ArchivingHost(tmp_path, cluster.connection, deposed.data_dir)
     backup = host.back_up()
     put_many(cluster, "key", 3)
-    for member in followers:
-        member.kill()
-    command = [releases.find(cluster.version).etcdctl, "--endpoints", deposed.client_url, "--command-timeout=300ms"]
-    assert subprocess.run([*command, "del", "--prefix", "key"], capture_output=True, check=False).returncode
-    deposed.kill()
+    kill_all_with_uncommitted_deletion(cluster, b"key0")
     assert host.archive()["skipped"]
 
     followers[0].restart(wait=False)
