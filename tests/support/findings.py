@@ -11,6 +11,12 @@ _COMMAND = re.compile(
     r"(?P<shell>(?:systemctl|kill|chown|chmod|mount) .*?) on (?P<host>\w+)"
     r"|quorum\.etcd\.(?P<playbook>\w+)(?P<options>(?: -e \w+=[\w,]+)*)"
 )
+# A busy or nearly full test machine causes these warnings on a healthy cluster.
+MACHINE_WARNINGS = frozenset(("slow_disk", "slow_peer", "leader_changes", "clock_skew", "disk_low"))
+
+
+def without_machine_warnings(findings):
+    return [finding for finding in findings if finding["code"] not in MACHINE_WARNINGS]
 
 
 def findings_in(tasks):

@@ -13,6 +13,7 @@ import pytest
 
 from etcd_testbed import Cluster, Member, waiting
 from tests.support.differences import HASH_OVER_THE_GATEWAY, STATUS_WITH_AUTHENTICATION, on_releases
+from tests.support.findings import without_machine_warnings
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_7
 from tests.support.timing import NEVER
 
@@ -48,7 +49,7 @@ def test_certificates_that_expire_are_a_concern():
         run = look_at(cluster, client_cert=str(files.server), client_key=str(files.server_key))
         assert run.ok, run
         served, ours = f"served at {url} on {cluster.members[0].name}", f"{files.server.name} on this host"
-        assert sorted(finding["message"] for finding in run["findings"]) == sorted(
+        assert sorted(finding["message"] for finding in without_machine_warnings(run["findings"])) == sorted(
             f"The certificate {words} expires in 9 days." for words in (served, ours)
         )
         assert set(concerns(run)) == {"certificate_expires"}

@@ -11,13 +11,13 @@ import pytest
 
 from tests.integration.playbooks.client_site import client, client_site
 from tests.integration.playbooks.deployment import FILES
+from tests.support.findings import MACHINE_WARNINGS
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
 SCHEDULES = {"backup_schedule": "2099-01-01", "maintain_schedule": "2099-01-01", "textfile_dir": "/srv/textfiles"}
 ETCDCTL = "ETCDCTL_PASSWORD=root-secret etcdctl.sh"
-# A busy test machine causes these.
-NOISE = {"slow_disk", "slow_peer", "leader_changes", "clock_skew", "disk_low", "version_bug", "member_restarted"}
+NOISE = {*MACHINE_WARNINGS, "version_bug", "member_restarted"}
 # Each command, by the word that identifies its change.
 DAMAGE = {
     "etcd.env": "chmod 644 /etc/etcd/etcd.env",

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.lookup.backup_program import progra
 
 from etcd_testbed import Cluster, releases
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded, playbook_output
+from tests.support.findings import without_machine_warnings
 
 Play = Callable[..., dict[str, Any]]
 Backup = Callable[..., dict[str, Any]]
@@ -164,7 +165,7 @@ def test_check_fails_for_a_scheduled_backup_that_failed(etcd_cluster: Cluster, p
     # The service name leads from /etc/systemd/system to the timer.
     given = [f"-eetcd_cluster_service=../../..{tmp_path}/etcd", f"-eetcd_cluster_backup_host_dir={tmp_path}"]
     failed = play("quorum.etcd.check", "Report whether the cluster needs attention", etcd_cluster, *given)
-    assert failed["msg"].splitlines() == [
-        "FAILURE: The last backup on etcd1 failed: There is no room.",
-        "The newest backup is from 2026-12-17 03:02 UTC on etcd1, 20.5 MB.",
-    ]
+    assert len(without_machine_warnings(failed["findings"])) == 1, failed["msg"]
+    lines = failed["msg"].splitlines()
+    assert "FAILURE: The last backup on etcd1 failed: There is no room." in lines
+    assert lines[-1] == "The newest backup is from 2026-12-17 03:02 UTC on etcd1, 20.5 MB."

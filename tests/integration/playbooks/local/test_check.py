@@ -18,9 +18,10 @@ import yaml
 from etcd_testbed import Cluster
 from tests.integration.modules.test_hashes import change_a_value
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.findings import without_machine_warnings
 from tests.support.next_steps import discards
 
-Check = Callable[..., tuple[int, str]]
+Check = Callable[..., tuple[int, dict[str, Any]]]
 WELL, FAILED = 0, 2
 # Nothing listens there.
 UNREACHABLE = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
@@ -28,11 +29,11 @@ UNREACHABLE = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansibl
 
 @pytest.fixture
 def check(tmp_path: Path) -> Check:
-    """Runs the playbook on this machine as each host: the exit code, and the text of what was found."""
+    """Runs the playbook on this machine as each host. Returns the exit code and the result of the report."""
 
     def checked(
         cluster: Cluster, others: dict[str, Any] | None = None, peer_ca: Path | None = None, **variables: Any
-    ) -> tuple[int, str]:
+    ) -> tuple[int, dict[str, Any]]:
         _lay_out_certificates(cluster, tmp_path / "etcd" / "pki", peer_ca)
         hosts = {
             member.name: {"etcd_cluster_peer_urls": [member.peer_url], "etcd_cluster_client_urls": [member.client_url]}
@@ -54,7 +55,7 @@ def check(tmp_path: Path) -> Check:
         ended = [event for event in run if isinstance(event, TaskEnded)]
         assert not any(event.changed for event in ended)
         (stop,) = (event for event in ended if event.name.endswith(" : Report whether the cluster needs attention"))
-        return run.exit_code or 0, stop.result.get("msg", "")
+        return run.exit_code or 0, stop.result
 
     return checked
 
@@ -76,16 +77,15 @@ def _lay_out_certificates(cluster: Cluster, pki: Path, peer_ca: Path | None) -> 
             shutil.copy(source, pki / name)
 
 
-@pytest.mark.etcd(size=3, tls=True)
+@pytest.mark.etcd(size=3, tls=True, timing="default")
 def test_a_healthy_cluster_is_well_until_its_certificates_expire_soon(etcd_cluster: Cluster, check: Check):
     assert check(etcd_cluster)[0] == WELL
-    code, text = check(etcd_cluster, etcd_cluster_renew_before_days=400_000)
+    code, report = check(etcd_cluster, etcd_cluster_renew_before_days=400_000)
     assert code == FAILED
-    lines = text.splitlines()
-    assert all(line.startswith("FAILURE: ") and " expires in " in line for line in lines)
+    findings = without_machine_warnings(report["findings"])
     # Each of the five files once for all hosts.
-    assert len(lines) == 5
-    assert sum(line.startswith("FAILURE: A CA in ") for line in lines) == 2
+    assert [finding["code"] for finding in findings] == ["certificate_expires"] * 5, report["msg"]
+    assert report["msg"].count("FAILURE: A CA in ") == 2
 
 
 @pytest.mark.skipif("CI" not in os.environ and not shutil.which("ssh"), reason="needs an SSH client")
@@ -94,28 +94,28 @@ def test_all_that_is_wrong_is_listed_in_one_message(etcd_cluster: Cluster, check
     """A member is down, a host cannot be reached, and another one is not a member."""
     (dead,) = (member for member in etcd_cluster.members if not member.is_running)
     new = {"etcd_cluster_peer_urls": ["https://127.0.0.1:9"], "etcd_cluster_client_urls": ["https://127.0.0.1:9"]}
-    code, text = check(etcd_cluster, {"new": new, "gone": UNREACHABLE})
+    code, report = check(etcd_cluster, {"new": new, "gone": UNREACHABLE})
     assert code == FAILED
     for words in ("One more failure stops all writes", dead.name, "The host gone cannot be reached"):
-        assert words in text
-    assert "is not in the inventory group" not in text
+        assert words in report["msg"]
+    assert "is not in the inventory group" not in report["msg"]
 
 
 @pytest.mark.etcd(size=1, tls=True)
 def test_members_that_would_not_trust_each_other_are_found_out(etcd_cluster: Cluster, check: Check, tmp_path: Path):
     """The member still answers its clients."""
     trustme.CA().cert_pem.write_to_path(tmp_path / "other.crt")
-    code, text = check(etcd_cluster, peer_ca=tmp_path / "other.crt")
+    code, report = check(etcd_cluster, peer_ca=tmp_path / "other.crt")
     assert code == FAILED
-    assert f"{etcd_cluster.members[0].peer_url} serves a certificate that cannot be used" in text
+    assert f"{etcd_cluster.members[0].peer_url} serves a certificate that cannot be used" in report["msg"]
 
 
-@pytest.mark.etcd(size=3, tls=True)
+@pytest.mark.etcd(size=3, tls=True, timing="default")
 def test_different_data_fails_unless_the_comparison_is_off(etcd_cluster: Cluster, check: Check):
     wrong = etcd_cluster.followers[0]
     change_a_value(etcd_cluster, wrong)
-    code, text = check(etcd_cluster)
-    assert (code, f"{wrong.name} differs" in text) == (FAILED, True)
+    code, report = check(etcd_cluster)
+    assert (code, f"{wrong.name} differs" in report["msg"]) == (FAILED, True)
     # The inventory does not name the members' data directories, so `replace` would refuse.
-    assert not discards(text)
+    assert not discards(report["msg"])
     assert check(etcd_cluster, etcd_cluster_check_hashes=False)[0] == WELL
