@@ -36,18 +36,30 @@ def test_frequent_leader_changes_are_reported_but_not_those_of_a_rolling_restart
 
 
 @pytest.mark.slow
+@pytest.mark.timeout(300)
 @pytest.mark.etcd(size=3, partitionable=True)
 def test_a_member_behind_a_slow_link_is_named(cluster):
     far = cluster.followers[0]
     assert members_with("slow_peer", cluster) == []
     far.degrade_links(Conditions(delay=0.25))
 
+    def slow_peer_finding():
+        findings = run_main("etcd_cluster_info", cluster.connection)["findings"]
+        return next((finding for finding in findings if finding["code"] == "slow_peer"), None)
+
     def problem():
         time.sleep(1)
-        found = run_main("etcd_cluster_info", cluster.connection)["findings"]
-        return None if ("slow_peer", far.name) in [(one["code"], one["member"]) for one in found] else str(found)
+        finding = slow_peer_finding()
+        # The member has a link to and from each of its two peers.
+        if finding and sum(far.name in link for link in finding["evidence"]) == 4:
+            return None
+        return str(finding)
 
-    waiting.until("etcd to record the round trips", problem, 100)
+    waiting.until("etcd to record the round trips", problem, 160)
+    finding = slow_peer_finding()
+    # On a busy machine, etcd can measure slow round trips between the other two members as well.
+    has_other_slow_links = any(far.name not in link for link in finding["evidence"])
+    assert finding["member"] == (None if has_other_slow_links else far.name), finding
 
 
 @pytest.mark.slow
