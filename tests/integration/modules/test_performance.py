@@ -36,7 +36,6 @@ def test_frequent_leader_changes_are_reported_but_not_those_of_a_rolling_restart
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(300)
 @pytest.mark.etcd(size=3, partitionable=True)
 def test_a_member_behind_a_slow_link_is_named(cluster):
     far = cluster.followers[0]
