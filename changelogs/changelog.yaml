@@ -1219,6 +1219,9 @@ releases:
         file or a start script overrides was taken for the data directory, so ``adopt``
         could refuse with ``data_dir_changed``. The default ``NAME.etcd`` was not
         recognized.
+      - etcd_cluster_info, status, check - if a slow disk prevents the comparison
+        of revisions, the next step is that of the disk. The advice to reduce the
+        load could precede it.
       - etcd_data_dir_snapshot, etcd_snapshot_restore - flush the name of the snapshot,
         and the owner of the restored data.
       - etcd_member - accepting ``another_learner`` no longer overrides ``member_unstarted``,
@@ -1315,4 +1318,4 @@ releases:
     - stale-copies.yml
     - transfers.yml
     - wal-archive.yml
-    release_date: '2027-01-02'
+    release_date: '2027-01-03'

@@ -7,6 +7,8 @@ bugfixes:
   - etcd_cluster role - the largest key prefixes of a full database include the keys from before a restore.
   - etcd_cluster role, etcd_backup, etcd_snapshot - compare the history of a restored cluster with a backup even if all
     of its keys have been rewritten. Retention kept too many backups, and a replay omitted this comparison.
+  - etcd_cluster_info, status, check - if a slow disk prevents the comparison of revisions, the next step is that of
+    the disk. The advice to reduce the load could precede it.
   - etcd_member - waits for the election after a new voting member's first start has restored the quorum. It could
     refuse with ``no_quorum`` at that moment.
   - restore_keys - warns that ``etcd_cluster_forget`` has no effect.

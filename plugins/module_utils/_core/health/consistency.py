@@ -12,6 +12,7 @@ from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise, in_order
 from ..state.finding import Finding
 from ..state.model import Cluster, Status
+from ..state.quorum import delaying_disks
 from .concerns import name_of
 from .sides import founding_member_ids, group_into_sides, wrong_copies
 
@@ -21,7 +22,7 @@ Pair = t.Tuple[int, int]
 
 DIFFERS = "data_differs"
 GUIDE = "docs/guides/troubleshooting.md#members-with-different-data"
-REVISIONS_UNSETTLED = Finding(
+_REVISIONS_UNSETTLED = Finding(
     "data_not_compared",
     "The members' revisions were not compared: they changed too fast, or a member lags.",
     "Run this again under less load.",
@@ -108,6 +109,17 @@ def _seems_to_lack_revisions(status: Status, peer_statuses: t.Sequence[Status]) 
     """Returns whether a status has a lower revision for its applied index than the closest status of a peer."""
     closest = min(peer_statuses, key=lambda peer: abs(peer.raft_applied_index - status.raft_applied_index))
     return status.revision - status.raft_applied_index < closest.revision - closest.raft_applied_index
+
+
+def unsettled_revisions(cluster: Cluster, suspects: t.Collection[Pair]) -> t.Iterator[Finding]:
+    """Yields findings for the ID pairs whose suspected difference was neither proven nor dismissed."""
+    suspect_ids = set(itertools.chain.from_iterable(suspects))
+    delayed_ids = {member.member_id for member in cluster.members if delaying_disks(cluster, member)}
+    # A slow disk explains only the findings that name a member that it delays.
+    for member_id in sorted(suspect_ids & delayed_ids):
+        yield revision_unread(name_of(cluster, member_id), "a slow disk delays it")
+    if any(delayed_ids.isdisjoint(pair) for pair in suspects):
+        yield _REVISIONS_UNSETTLED
 
 
 def revision_differences(cluster: Cluster, readings: Readings) -> t.Iterator[Finding]:

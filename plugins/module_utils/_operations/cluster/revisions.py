@@ -47,7 +47,7 @@ def compare_revisions(pool: EndpointPool, cluster: Cluster) -> list[Finding]:
         unproven = suspects - conflicts if conflicts else suspects & unproven
     findings = list(consistency.revision_differences(cluster, readings))
     if unproven and not findings:
-        findings.append(consistency.REVISIONS_UNSETTLED)
+        findings.extend(consistency.unsettled_revisions(cluster, unproven))
     for member_id, error in errors.items():
         findings.append(consistency.revision_unread(name_of(cluster, member_id), error))
     return findings

@@ -7,7 +7,7 @@ import math
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health import disks
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health import consistency, disks
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.causes import causes_first, is_explained
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.performance import performance_findings
@@ -108,6 +108,26 @@ def test_readings_of_another_process_are_ignored(other):
 def test_findings_that_keep_their_next_step(observed, expected):
     found = causes_first([*find_concerns(observed), *performance_findings(observed, 0)])
     assert [finding.code for finding in found if not is_explained(finding, found)] == expected
+
+
+@pytest.mark.parametrize(
+    ("observed", "pairs", "explained_by_member"),
+    [
+        (slow(waiting(), "m2"), [("m1", "m2"), ("m3", "m2")], {"m2": True}),
+        (slow(waiting(), "m2"), [("m2", "m1")], {"m2": True}),
+        (slow(waiting(), "m1"), [("m2", "m3")], {"m2": True, "m3": True}),
+        (slow(waiting(), "m2"), [("m3", "m1")], {"": False}),
+        (slow(waiting(), "m2"), [("m3", "m1"), ("m3", "m2")], {"m2": True, "": False}),
+        (slow(waiting(), "m2", is_stalling=False), [("m1", "m2")], {"": False}),
+        (waiting(), [("m1", "m2")], {"": False}),
+    ],
+)
+def test_a_disk_explains_only_the_unsettled_revisions_of_members_that_it_delays(observed, pairs, explained_by_member):
+    suspects = {(id_of(low), id_of(high)) for low, high in pairs}
+    unsettled = list(consistency.unsettled_revisions(observed, suspects))
+    causes = performance_findings(observed, 0)
+    assert [finding.code for finding in unsettled] == ["data_not_compared"] * len(explained_by_member)
+    assert {finding.member: is_explained(finding, causes) for finding in unsettled} == explained_by_member
 
 
 @pytest.mark.parametrize(
