@@ -11,7 +11,14 @@ from ansible.template import Templar
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.desired import desired_state
 
-LOCAL_HOST = {"etcd_cluster_address": "127.0.0.1", "etcd_cluster_data_dir": "/var/lib/etcd-of-nobody/data"}
+LOCAL_PORTS = {"etcd_cluster_client_port": 2579, "etcd_cluster_peer_port": 2580}
+"""Ports for a host that is this machine, where concurrent tests run etcd with its default URLs."""
+
+LOCAL_HOST = {
+    "etcd_cluster_address": "127.0.0.1",
+    "etcd_cluster_data_dir": "/var/lib/etcd-of-nobody/data",
+    **LOCAL_PORTS,
+}
 """Variables for a host that is this machine. Without a data directory, discovery selects any etcd that runs here."""
 
 PARSE_OPTIONS = {

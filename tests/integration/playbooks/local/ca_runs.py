@@ -16,7 +16,7 @@ from typing import Any
 import yaml
 
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded
-from tests.support.parsed_options import PARSE_OPTIONS
+from tests.support.parsed_options import LOCAL_PORTS, PARSE_OPTIONS
 
 PARTS = ("phases/examine", "tls/provide", "rotation/renew")
 
@@ -70,6 +70,7 @@ class Controller:
             "ansible_become": False,
             "etcd_cluster_name": "orders",
             "etcd_cluster_address": "127.0.0.1",
+            **LOCAL_PORTS,
             "etcd_cluster_install_from": "present",
             "etcd_cluster_system_user": me,
             "etcd_cluster_system_group": grp.getgrgid(os.getegid()).gr_name,

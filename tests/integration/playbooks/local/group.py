@@ -10,6 +10,7 @@ from pathlib import Path
 import yaml
 
 from tests.support.ansible_playbook import TaskEnded
+from tests.support.parsed_options import LOCAL_PORTS
 
 NAMES = ("n1", "n2", "n3")
 
@@ -21,9 +22,7 @@ def inventory(folder: Path, group: str = "etcd", **variables) -> str:
             "ansible_connection": "local",
             "ansible_become": False,
             "etcd_cluster_address": f"127.8.0.{number}",
-            # Other tests start etcd with its default ports.
-            "etcd_cluster_client_port": 2579,
-            "etcd_cluster_peer_port": 2580,
+            **LOCAL_PORTS,
             "etcd_cluster_config_dir": str(folder / name / "etc"),
             # Below /tmp the role keeps no data.
             "etcd_cluster_data_dir": f"/var/lib/etcd-of-nobody/{name}/data",

@@ -12,7 +12,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 
 from tests.support.ansible_playbook import run
 from tests.support.certificate_forms import BOM, HARMLESS_EDITS, Pki
-from tests.support.parsed_options import PARSE_OPTIONS
+from tests.support.parsed_options import LOCAL_HOST, PARSE_OPTIONS
 
 PASSWORD = b"vault password"
 REPORT = {
@@ -29,15 +29,15 @@ def vaulted(data):
 
 def play(pki, *arguments, **files):
     """Returns the result of the last task. All paths are relative."""
-    options = {"tls": True, "certificates": "given", "address": "127.0.0.1", "ca_cert": "bundle"}
-    options.update(config_dir=str(pki.folder / "etc"), data_dir="/var/lib/etcd-of-nobody/data", install_from="present")
+    options = {"tls": True, "certificates": "given", "ca_cert": "bundle"}
+    options.update(config_dir=str(pki.folder / "etc"), install_from="present")
     options.update(server_cert="certificate", server_key="key", client_cert="leaf", client_key="key", **files)
     tasks = [
         {**PARSE_OPTIONS, "vars": {"etcd_cluster__entry_point": "plan"}},
         {"ansible.builtin.import_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "phases/preflight.yml"}},
         {"ansible.builtin.debug": {"msg": REPORT}},
     ]
-    variables = {f"etcd_cluster_{name}": value for name, value in options.items()}
+    variables = LOCAL_HOST | {f"etcd_cluster_{name}": value for name, value in options.items()}
     pki["play.yml"] = yaml.safe_dump(
         [{"hosts": "etcd", "connection": "local", "gather_facts": False, "tasks": tasks, "vars": variables}]
     ).encode()
