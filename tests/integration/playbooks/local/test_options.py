@@ -16,6 +16,7 @@ import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 from tests.support.ansible_playbook import PROGRAM, ansible_environment
+from tests.support.parsed_options import LOCAL_PORTS
 
 ROLE = "quorum.etcd.etcd_cluster"
 PASSWORD = " sesame of the vault"
@@ -30,7 +31,8 @@ def parse(result, entry_point="main", **variables):
 
 
 def play(folder, host, tasks, *arguments, exit_code=0):
-    (folder / "hosts.ini").write_text(f"[etcd]\nn1 {host}\n")
+    ports = " ".join(f"{name}={port}" for name, port in LOCAL_PORTS.items())
+    (folder / "hosts.ini").write_text(f"[etcd]\nn1 {ports} {host}\n")
     (folder / "play.yml").write_text(yaml.safe_dump([{"hosts": "etcd", "gather_facts": False, "tasks": tasks}]))
     program = os.environ.get(PROGRAM) or Path(sys.executable).with_name("ansible-playbook")
     done = subprocess.run(
