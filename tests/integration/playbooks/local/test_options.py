@@ -31,8 +31,7 @@ def parse(result, entry_point="main", **variables):
 
 
 def play(folder, host, tasks, *arguments, exit_code=0):
-    ports = " ".join(f"{name}={port}" for name, port in LOCAL_PORTS.items())
-    (folder / "hosts.ini").write_text(f"[etcd]\nn1 {ports} {host}\n")
+    (folder / "hosts.ini").write_text(f"[etcd]\nn1 {host}\n")
     (folder / "play.yml").write_text(yaml.safe_dump([{"hosts": "etcd", "gather_facts": False, "tasks": tasks}]))
     program = os.environ.get(PROGRAM) or Path(sys.executable).with_name("ansible-playbook")
     done = subprocess.run(
@@ -66,7 +65,8 @@ def test_two_uses_of_the_role_get_their_own_typed_values_and_show_no_secret(tmp_
     ]
     extra = "etcd_cluster_members=a,b etcd_cluster_peer_port=' 80' etcd_cluster_backup_dir=b etcd_cluster_waldir=/x"
     host = "etcd_cluster_tls=y etcd_cluster_keep_old_authorities=y etcd_cluster_monitoring_dir=~/m"
-    output = play(tmp_path, host, tasks, "-e", extra, "-e@vars.yml", "--vault-password-file=key")
+    ports = " ".join(f"{name}={port}" for name, port in LOCAL_PORTS.items())
+    output = play(tmp_path, f"{host} {ports}", tasks, "-e", extra, "-e@vars.yml", "--vault-password-file=key")
     first, second = (json.loads((tmp_path / name).read_text()) for name in ("first", "second"))
     expected = {
         "listen_peer_urls": ["https://192.0.2.1:80"],
