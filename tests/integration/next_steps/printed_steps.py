@@ -34,7 +34,7 @@ def _playbook(broken, name, variables):
         assert codes(failures) <= set(CONFIRMATIONS), failures
         confirmation = " ".join(re.findall(_VARIABLE, step_of(failures[0])))
         failures = _failures(broken, name, [*options, *confirmation.split()])
-    assert failures == []
+    assert failures == [], failures
 
 
 def _failures(broken, name, options):
