@@ -91,10 +91,16 @@ def test_check_mode_changes_nothing_and_predicts_the_real_run(cluster: Cluster, 
     assert predicted.changed
     assert done.changed
     assert predicted.done == []
-    assert predicted["plan"] == done["plan"] == done["done"]
+    assert done["plan"] == done["done"]
+    assert _without_successor(predicted["plan"]) == _without_successor(done["plan"])
     assert predicted["diff"]["before"] == done["diff"]["before"]
     assert _without_health(predicted["diff"]["after"]) == _without_health(done["diff"]["after"])
     assert predicted.warnings == done.warnings
+
+
+def _without_successor(plan: list[dict]) -> list[dict]:
+    """Removes the next leader from a plan. It is the follower that is ahead, which any write can change."""
+    return [{**step, "member": None} if step["action"] == "move_leader" else step for step in plan]
 
 
 def _without_health(diff_text: str) -> str:
