@@ -22,7 +22,7 @@ from .query_errors import CLIENT_ERRORS, combined_error, only_learners_error, pe
 
 _TOKEN_ERRORS = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.TIMEOUT, errors.REQUEST_TIMED_OUT)
 
-# If the membership changes during this many consecutive observations, the last one is returned.
+# If the membership or the leader changes during this many consecutive observations, the last one is returned.
 MAX_OBSERVATIONS = 3
 
 
@@ -85,7 +85,7 @@ def _are_all_connected(metrics: t.Mapping[int, RaftMetrics], member_ids: tuple[i
 
 
 def _observe_members(pool: EndpointPool) -> Cluster:
-    """Returns the member list and the statuses, and reads them again if the membership changed meanwhile."""
+    """Returns the member list and the statuses, and reads them again if the membership or the leader has changed."""
     for _attempt in range(MAX_OBSERVATIONS - 1):
         cluster = _observe_once(pool)
         if not _is_stale(pool, cluster):
@@ -94,15 +94,17 @@ def _observe_members(pool: EndpointPool) -> Cluster:
 
 
 def _is_stale(pool: EndpointPool, cluster: Cluster) -> bool:
-    """Returns whether the observation shows a fault and the membership has changed since the list was read.
+    """Returns whether the observation shows a fault, and the membership or the leader changed during it.
 
     An observation is not atomic. A member that is removed during it looks unhealthy, and the member lists from before
-    and after a change look like a split brain.
+    and after a change look like a split brain. A member that responded before an election seems to have no leader.
     """
     healthy = [member for member in cluster.members if is_healthy(cluster, member)]
     has_no_fault = len(healthy) == len(cluster.members) and not cluster.rival_leader_ids
     if has_no_fault or cluster.duplicates or not cluster.has_quorum:
         return False
+    if any(_predates_election(pool, cluster, member) for member in cluster.members):
+        return True
     for url in (pool.url_of[member.member_id] for member in healthy if member.is_voter):
         try:
             current_list = pool.at(url).member_list(linearizable=True, timeout=SHORT_TIMEOUT_SECONDS)
@@ -110,6 +112,18 @@ def _is_stale(pool: EndpointPool, cluster: Cluster) -> bool:
             continue
         return set(current_list.members) != set(cluster.members)
     return False
+
+
+def _predates_election(pool: EndpointPool, cluster: Cluster, member: Member) -> bool:
+    """Returns whether the member did not follow the leader when its status was read, but follows it now."""
+    status = cluster.status_of(member.member_id)
+    if status is None or status.leader_id == cluster.leader_id:
+        return False
+    try:
+        current = pool.at(pool.url_of[member.member_id]).status(timeout=SHORT_TIMEOUT_SECONDS)
+    except EtcdError:
+        return False
+    return current.leader_id == cluster.leader_id
 
 
 def _observe_once(pool: EndpointPool) -> Cluster:

@@ -1,13 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Observation of a cluster whose membership changes meanwhile."""
+"""Observation of a cluster whose membership or leader changes meanwhile."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import TIMEOUT, EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import is_healthy_cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.observe import MAX_OBSERVATIONS, observe
 
@@ -67,3 +68,32 @@ def test_observation_ends_although_the_membership_keeps_changing(after_each_list
 
     assert observe(cluster.pool()).has_quorum
     assert cluster.count("status") == MAX_OBSERVATIONS
+
+
+@pytest.mark.parametrize(
+    ("leader_ids", "is_healthy"),
+    [
+        pytest.param([0, 1, 1], True, id="the election has ended"),
+        pytest.param([3, 1, 1], True, id="the leader has changed"),
+        pytest.param([0, 0], False, id="partitioned"),
+        pytest.param([0, None], False, id="no longer responds"),
+    ],
+)
+def test_a_member_that_does_not_follow_the_leader_is_asked_again(monkeypatch, leader_ids, is_healthy):
+    remaining = list(leader_ids)
+    original = ScriptedEndpoint.status
+
+    def status(endpoint, timeout):
+        if "10.0.0.2" not in endpoint.url:
+            return original(endpoint)
+        leader_id = remaining.pop(0)
+        if leader_id is None:
+            raise EtcdError(TIMEOUT, "timed out")
+        if leader_id == 1:
+            return original(endpoint)
+        return replace(original(endpoint), leader_id=leader_id, raft_term=1)
+
+    monkeypatch.setattr(ScriptedEndpoint, "status", status)
+
+    assert is_healthy_cluster(observe(ScriptedCluster(3).pool())) == is_healthy
+    assert remaining == []
