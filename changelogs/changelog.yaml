@@ -1208,6 +1208,9 @@ releases:
       - etcd_cluster role - the summary says whether a timer was installed, updated,
         restarted or corrected, and on which hosts. ``maintain`` reports freed space
         and disarmed alarms separately.
+      - etcd_cluster role - waits for the first start of a member that was added as
+        a voting member. ``deploy`` could fail with ``verification_failed`` while
+        that member was starting.
       - etcd_cluster role, etcd_backup, etcd_snapshot - compare the history of a restored
         cluster with a backup even if all of its keys have been rewritten. Retention
         kept too many backups, and a replay omitted this comparison.
@@ -1222,6 +1225,8 @@ releases:
       - etcd_cluster_info, status, check - if a slow disk prevents the comparison
         of revisions, the next step is that of the disk. The advice to reduce the
         load could precede it.
+      - etcd_cluster_info, status, check - no longer report a member as unhealthy
+        because an election ended during the query.
       - etcd_data_dir_snapshot, etcd_snapshot_restore - flush the name of the snapshot,
         and the owner of the restored data.
       - etcd_member - accepting ``another_learner`` no longer overrides ``member_unstarted``,

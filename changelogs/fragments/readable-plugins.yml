@@ -9,6 +9,9 @@ bugfixes:
     of its keys have been rewritten. Retention kept too many backups, and a replay omitted this comparison.
   - etcd_cluster_info, status, check - if a slow disk prevents the comparison of revisions, the next step is that of
     the disk. The advice to reduce the load could precede it.
+  - etcd_cluster role - waits for the first start of a member that was added as a voting member. ``deploy`` could fail
+    with ``verification_failed`` while that member was starting.
+  - etcd_cluster_info, status, check - no longer report a member as unhealthy because an election ended during the query.
   - etcd_member - waits for the election after a new voting member's first start has restored the quorum. It could
     refuse with ``no_quorum`` at that moment.
   - restore_keys - warns that ``etcd_cluster_forget`` has no effect.

@@ -267,6 +267,15 @@ def join(step: Step) -> Result:
 
 
 @writes(MOVE_QUERY_HOST)
+def await_voter(step: Step) -> Result:
+    """Waits until a voting member is healthy after its first start."""
+    move = step.run.move
+    # Until the member has published its name, only etcd_member can find it, by its peer URLs.
+    first_start = waiting_call(step, "etcd_member", state="promoted", name=move["name"], peer_urls=move["peer_urls"])
+    return step.calls(first_start, gate_call(step, "started", move["name"]))[-1]
+
+
+@writes(MOVE_QUERY_HOST)
 def promote(step: Step) -> Result:
     """Promotes a learner once it has caught up, and shows its progress meanwhile.
 

@@ -74,6 +74,20 @@ def test_a_voter_that_never_started_has_cost_the_quorum(tmp_path, is_foreign, pl
     assert repair(tmp_path, state)[-1] == f"quorum.etcd.{playbook}"
 
 
+def test_deploy_waits_for_the_slow_first_start_of_a_voter(tmp_path):
+    state = State((Node(HEALTHY), Node(UNSTARTED, is_blank=True)), is_foreign=False)
+    with broken_site(tmp_path, state) as broken:
+        site = broken.site
+        listens = f"systemctl is-active etcd | grep -q activating && : </dev/tcp/{site.address('node2')}/2380"
+        pause = "systemctl kill -s STOP etcd && sleep 25 && touch /run/paused; systemctl kill -s CONT etcd"
+        site.shell("node2", f"systemd-run bash -c 'until {listens}; do sleep 0.2; done; {pause}'")
+
+        site.play("deploy")
+
+        site.shell("node2", "test -e /run/paused")
+        assert broken.etcdctl("node2", "get after --print-value-only").strip() == "1"
+
+
 def test_a_recovery_without_a_survivor_is_not_offered(tmp_path):
     (command,) = repair(tmp_path, State((Node(DAMAGED),), is_foreign=True))
     assert command.startswith("quorum.etcd.restore")

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...records.cluster import MemberIdentity
+from ...records.cluster import MemberIdentity, MoveData
 from ...records.steps import Turn
 from ..clients.clients import has_clients
 from ..clients.endpoints import endpoints_after
@@ -75,6 +75,13 @@ def _rolling_moves(run: Run) -> t.Iterator[Turn]:
         if move["action"] == "remove" and can_stop_first(run, run.plan["members"], move["member"]):
             yield _member_move(run, "stop", move["member"])
         yield _member_move(run, move["action"], move["member"])
+        if move["action"] == "start" and not _is_promoted_in(sequence[index:], move["member"]):
+            # A learner is awaited by its promotion. A member that was added as a voting member has none.
+            yield _member_move(run, "await_voter", move["member"])
+
+
+def _is_promoted_in(sequence: t.Sequence[MoveData], member: MemberIdentity) -> bool:
+    return any(move["action"] == "promote" and move["member"]["name"] == member["name"] for move in sequence)
 
 
 def _move(run: Run, action: str, name: str = "") -> Turn:

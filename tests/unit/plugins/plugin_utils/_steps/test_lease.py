@@ -44,7 +44,7 @@ def test_only_leases_that_are_no_longer_fresh_are_renewed():
     "name",
     [
         *("members.add", "members.promote", "members.remove", "members.update_peer_urls", "members.check_reachable"),
-        *("members.enable_downgrade", "clients.before_update", "lease.keep"),
+        *("members.await_voter", "members.enable_downgrade", "clients.before_update", "lease.keep"),
     ],
 )
 def test_a_move_that_runs_once_first_renews_the_leases_of_all_hosts(name):

@@ -43,6 +43,25 @@ def test_member_is_added_with_the_version_of_its_own_host():
     }
 
 
+def test_new_voter_is_awaited_by_its_peer_urls_and_then_by_its_name():
+    step = record("members.await_voter", at_move(cluster(), "await_voter", host="h2"))
+    assert [call.args["state"] for call in step.calls] == ["promoted", "started"]
+    assert arguments(step, "etcd_member", "h1") == {
+        **connection("h1"),
+        "state": "promoted",
+        "name": "n3",
+        "peer_urls": PEER_URLS,
+        "accept": ACCEPT,
+        "wait_timeout": 91,
+    }
+    assert arguments(step, "etcd_gate", "h1") == {
+        **connection("h1"),
+        "state": "started",
+        "name": "n3",
+        "wait_timeout": 91,
+    }
+
+
 def test_promotion_names_the_learner():
     step = record("members.promote", at_move(cluster(), "promote", host="h2"))
     assert arguments(step, "etcd_member", "h1") == {

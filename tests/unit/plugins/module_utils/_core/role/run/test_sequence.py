@@ -78,6 +78,12 @@ def test_a_member_with_a_later_move_is_awaited_by_that_move():
     assert update["is_restarted"]
 
 
+def test_a_first_start_is_awaited_with_or_without_a_promotion():
+    run = Run()
+    run.moves(move("start", 2), move("start", 3), move("promote", 3))
+    assert [step["label"] for step in moves(run.context())] == ["start n2", "await_voter n2", "start n3", "promote n3"]
+
+
 def test_an_unstarted_member_matches_no_host():
     run = Run()
     run.moves(move("remove", 4, name=None))
