@@ -1,4 +1,4 @@
-# Copyright (c) 2026, the quorum.etcd counters
+# Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Injects one fault into a copy of the checkout, and runs the tests that should catch it."""
