@@ -318,6 +318,11 @@ APPLY_LOOP = (
         "one_way_partitioned_ids=(),",
     ),
     in_observe(
+        "a read that was dropped after an election counts as a one-way partition",
+        "        pool.at(url).alarms(timeout=SHORT_TIMEOUT_SECONDS)\n        return True\n",
+        "        return False\n",
+    ),
+    in_observe(
         "only the given endpoints are queried",
         "            _query_listed_members(query, reader.confirmed)\n    if not query.statuses:",
         "    if not query.statuses:",

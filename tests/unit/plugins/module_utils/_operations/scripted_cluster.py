@@ -112,6 +112,10 @@ class ScriptedCluster:
         self.is_silent = False
         self.stopped: set[int] = set()
         """The IDs of the members that are down."""
+        self.one_way_partitioned: set[int] = set()
+        """The IDs of the members that follow the leader, but whose requests do not reach it."""
+        self.dropping_reads: set[int] = set()
+        """The IDs of the members whose linearizable reads time out while proposals succeed, as after an election."""
         self.connections: list[Connection] = []
         """The settings with which each endpoint was opened."""
         self.confirms_lists = True
@@ -286,6 +290,8 @@ class ScriptedEndpoint(ScriptedAuth, Endpoint):
     def member_list(self, linearizable: bool = True, timeout: float | None = None) -> MemberList:
         if linearizable and not (self._cluster.has_quorum and self._cluster.confirms_lists):
             raise EtcdError(errors.TIMEOUT, "no quorum", self.url)
+        if linearizable and self._number in self._cluster.one_way_partitioned | self._cluster.dropping_reads:
+            raise EtcdError(errors.TIMEOUT, "timed out", self.url)
         members = self._cluster.behind.get(self._number) or tuple(self._cluster.members.values())
         return MemberList(CLUSTER_ID, self._number, members, 2)
 
@@ -343,6 +349,8 @@ class ScriptedEndpoint(ScriptedAuth, Endpoint):
         self._cluster.change(self.url, "cancel", lambda: setattr(self._cluster, "downgrade_target", ""))
 
     def alarms(self, timeout: float | None = None) -> tuple:
+        if self._number in self._cluster.one_way_partitioned:
+            raise EtcdError(errors.TIMEOUT, "timed out", self.url)
         self._cluster.alarm_listings += 1
         return ()
 

@@ -425,6 +425,30 @@ def test_unconfirmed_member_list_is_refused():
     assert changes(cluster) == []
 
 
+@pytest.mark.parametrize(
+    ("voters", "partitioned", "end", "remaining"),
+    [
+        pytest.param(3, {2}, "would_lose_quorum", [1, 2, 3], id="the other follower of three"),
+        pytest.param(3, {3}, "done", [1, 2], id="the removed member"),
+        pytest.param(5, {2, 4}, "would_lose_quorum", [1, 2, 3, 4, 5], id="two other followers of five"),
+    ],
+)
+def test_voter_in_a_one_way_partition_counts_as_down(voters, partitioned, end, remaining):
+    cluster = ScriptedCluster(voters)
+    cluster.one_way_partitioned = partitioned
+
+    assert run(cluster, REMOVE).end == end
+    assert cluster.voters == remaining
+
+
+def test_dropped_read_is_not_a_one_way_partition():
+    cluster = ScriptedCluster(3)
+    cluster.dropping_reads = {2}
+
+    assert run(cluster, REMOVE).end == "done"
+    assert cluster.voters == [1, 2]
+
+
 def test_wait_for_an_unsettled_cluster_times_out():
     cluster = ScriptedCluster(3, add=[errors.UNHEALTHY_CLUSTER] * 500)
     result = run(cluster, ADD)
