@@ -81,6 +81,14 @@ def test_wal_continues_the_archive_if_it_has_more(step_with, until, end, fields,
     assert step.args("member_replay applied")["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
 
 
+@pytest.mark.parametrize(("end", "expected"), [(20, (20, True)), (12, (15, False))])
+def test_deletions_are_searched_in_the_archive_and_in_a_wal_that_has_more(step_with, end, expected):
+    args = step_with(replaying("", [end] * 3, check_mode=True)).args("member_replay searched")
+
+    assert (args["last_index"], args["uses_wal"]) == expected
+    assert args["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
+
+
 @pytest.mark.parametrize("later_backup", ["", "tuesday"])
 @pytest.mark.parametrize(
     ("until", "end", "reachable"), [("end", 9, 15), ("16", 9, 15), ("end", 17, 17), (utc_text(3000), 9, 15)]
@@ -143,7 +151,9 @@ def test_increments_go_to_the_host_with_the_longest_wal(step_with):
     step = step_with(replaying(ends=(20, 9, 9), holder="h2"))
 
     (received,) = step.all("member_replay received")
-    assert (received.host, received.args["sha256"]) == ("h1", ARCHIVE["sha256"])
+    (fetched,) = [call for call in step.all("member_backups fetched") if call.args["path"] == BUNDLE]
+    assert (fetched.host, received.host) == ("h2", "h1")
+    assert (received.args["src"], received.args["sha256"]) == (fetched.args["dest"], ARCHIVE["sha256"])
 
 
 @pytest.mark.parametrize(("until", "outcome"), [("end", "wal_incomplete"), ("", "ok")])
