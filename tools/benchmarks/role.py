@@ -115,10 +115,11 @@ def compare(commit: str, rounds: int, only: Collection[str] = ()) -> list[Target
     rows = [row for row in ROWS if (row.name in only if only else row is not INVENTORY)]
     baseline = exported(commit)
     old, new = ({row: Figure() for row in rows} for _ in range(2))
-    sides = [(baseline, old), (COLLECTIONS, new)]
+    sides = [(commit, baseline, old), ("the checkout", COLLECTIONS, new)]
     for number in range(rounds):
         order = sides[::-1] if number % 2 else sides
-        for path, figures in order:
+        for name, path, figures in order:
+            print(f"\nRound {number + 1} of {rounds}, with the role of {name}", flush=True)
             with mock.patch.dict(os.environ, {INSTALLED: str(path)}):
                 _add_rounds(SIZE, figures, 1)
     _print_table(SIZE, rounds, new)
