@@ -63,7 +63,7 @@ def called(node):
     return getattr(node.func, "attr", getattr(node.func, "id", "")) if isinstance(node, ast.Call) else ""
 
 
-def texts(node, contexts=advice.CONTEXTS):
+def texts_in(node, constants, contexts=advice.CONTEXTS):
     """Each sentence or command in the code, with the contexts in which it is shown."""
     if isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant):
         return
@@ -72,103 +72,108 @@ def texts(node, contexts=advice.CONTEXTS):
         source = None
         for context in advice.CONTEXTS:
             source = given.get(context, source)
-            yield from texts(source, [context] if context in contexts else [])
+            yield from texts_in(source, constants, [context] if context in contexts else [])
     elif called(node) == "unless_managed_elsewhere":
-        yield from texts(node.args[0], [one for one in contexts if one != advice.FOREIGN])
+        yield from texts_in(node.args[0], constants, [one for one in contexts if one != advice.FOREIGN])
     elif called(node) == "playbook" and isinstance(node.args[0], ast.Constant):
         yield f"quorum.etcd.{node.args[0].value}", contexts
     elif isinstance(node, ast.Constant):
         yield from [(node.value, contexts)] if isinstance(node.value, str) and " " in node.value else ()
-    elif isinstance(node, ast.Name) and node.id.startswith("_") and node.id in node.constants:
-        yield from texts(node.constants[node.id], contexts)
-    elif not (isinstance(node, ast.Assign) and node.value in node.constants.values()):
+    elif isinstance(node, ast.Name) and node.id.startswith("_") and node.id in constants:
+        yield from texts_in(constants[node.id], constants, contexts)
+    elif not (isinstance(node, ast.Assign) and node.value in constants.values()):
         for child in ast.iter_child_nodes(node):
-            yield from texts(child, contexts)
+            yield from texts_in(child, constants, contexts)
 
 
-def parse(path):
-    """A private constant counts where it is used."""
-    tree = ast.parse(path.read_text())
+def private_constants(tree):
+    """The values of a file's private constants. Each counts where it is used."""
     assignments = (one for one in tree.body if isinstance(one, ast.Assign) and isinstance(one.targets[0], ast.Name))
-    constants = {one.targets[0].id: one.value for one in assignments if one.targets[0].id.startswith("_")}
-    for node in ast.walk(tree):
-        node.constants = constants
-    return tree
+    return {one.targets[0].id: one.value for one in assignments if one.targets[0].id.startswith("_")}
 
 
-TREES = {str(path.relative_to(SOURCE)): parse(path) for path in sorted(SOURCE.rglob("*.py"))}
-CALLS = [node for tree in TREES.values() for node in ast.walk(tree) if called(node)]
+@pytest.fixture(scope="module")
+def trees():
+    """The parsed source files. Parsing them on import would delay every pytest process by seconds."""
+    return {str(path.relative_to(SOURCE)): ast.parse(path.read_text()) for path in sorted(SOURCE.rglob("*.py"))}
 
 
-TEXTS = [(name, *one) for name, tree in TREES.items() for one in texts(tree)]
+@pytest.fixture(scope="module")
+def calls(trees):
+    return [node for tree in trees.values() for node in ast.walk(tree) if called(node)]
 
 
-def found(pattern, context, *exempt):
+@pytest.fixture(scope="module")
+def texts(trees):
+    return [(name, *one) for name, tree in trees.items() for one in texts_in(tree, private_constants(tree))]
+
+
+def found(texts, pattern, context, *exempt):
     return sorted(
         {
             f"{name}: {text}"
-            for name, text, contexts in TEXTS
+            for name, text, contexts in texts
             if context in contexts and pattern.search(text) and not any(one.search(name) for one in exempt)
         }
     )
 
 
-def test_modules_name_no_role_variable():
-    assert found(ROLE_VARIABLE, advice.MODULE, ROLE_ONLY) == []
+def test_modules_name_no_role_variable(texts):
+    assert found(texts, ROLE_VARIABLE, advice.MODULE, ROLE_ONLY) == []
 
 
 @pytest.mark.parametrize("context", [advice.PLAYBOOK, advice.FOREIGN])
-def test_playbooks_name_no_module_option(context):
-    assert found(MODULE_OPTION, context, ROLE_ONLY, MODULE_ONLY) == []
+def test_playbooks_name_no_module_option(texts, context):
+    assert found(texts, MODULE_OPTION, context, ROLE_ONLY, MODULE_ONLY) == []
 
 
-def test_foreign_clusters_get_no_playbook_that_refuses_them():
-    assert found(MANAGING_PLAYBOOK, advice.FOREIGN, ROLE_ONLY, MODULE_ONLY, MANAGED_ONLY) == []
+def test_foreign_clusters_get_no_playbook_that_refuses_them(texts):
+    assert found(texts, MANAGING_PLAYBOOK, advice.FOREIGN, ROLE_ONLY, MODULE_ONLY, MANAGED_ONLY) == []
 
 
-def test_the_scan_sees_the_wording_of_each_context():
-    assert found(ROLE_VARIABLE, advice.PLAYBOOK, ROLE_ONLY)
-    assert found(MODULE_OPTION, advice.MODULE, ROLE_ONLY, MODULE_ONLY)
-    assert found(MANAGING_PLAYBOOK, advice.PLAYBOOK, ROLE_ONLY, MODULE_ONLY, MANAGED_ONLY)
+def test_the_scan_sees_the_wording_of_each_context(texts):
+    assert found(texts, ROLE_VARIABLE, advice.PLAYBOOK, ROLE_ONLY)
+    assert found(texts, MODULE_OPTION, advice.MODULE, ROLE_ONLY, MODULE_ONLY)
+    assert found(texts, MANAGING_PLAYBOOK, advice.PLAYBOOK, ROLE_ONLY, MODULE_ONLY, MANAGED_ONLY)
 
 
-def literal_calls(*names):
-    return [one for one in CALLS if called(one) in names and one.args and isinstance(one.args[0], ast.Constant)]
+def literal_calls(calls, *names):
+    return [one for one in calls if called(one) in names and one.args and isinstance(one.args[0], ast.Constant)]
 
 
-def test_options_in_advice_exist_for_modules_and_for_the_role():
-    names = {call.args[0].value for call in literal_calls("option", "setting") if "terms." in ast.unparse(call)}
+def test_options_in_advice_exist_for_modules_and_for_the_role(calls):
+    names = {call.args[0].value for call in literal_calls(calls, "option", "setting") if "terms." in ast.unparse(call)}
     assert len(names) > 10
     assert names <= OPTIONS
     wordings = [terms.option(name).wordings for name in names]
     assert {one[context] for one in wordings for context in (advice.PLAYBOOK, advice.FOREIGN)} <= {*TYPES, *SECRETS}
 
 
-def test_playbooks_and_variables_in_advice_exist():
-    calls = literal_calls("playbook")
-    everywhere = [text for _name, text, _contexts in TEXTS]
+def test_playbooks_and_variables_in_advice_exist(calls, texts):
+    playbook_calls = literal_calls(calls, "playbook")
+    everywhere = [text for _name, text, _contexts in texts]
     named = {name for text in everywhere for name in re.findall(r"quorum\.etcd\.(?!etcd_)(\w+)", text)}
-    variables = {f"etcd_cluster_{one.arg}" for call in calls for one in call.keywords if one.arg}
+    variables = {f"etcd_cluster_{one.arg}" for call in playbook_calls for one in call.keywords if one.arg}
     variables |= {name for text in everywhere for name in ROLE_VARIABLE.findall(text) if "__" not in name}
     assert named <= PLAYBOOKS
     assert variables <= {*TYPES, *SECRETS}
 
 
-def test_planners_name_a_playbook_that_discards_data_only_as_a_command():
+def test_planners_name_a_playbook_that_discards_data_only_as_a_command(texts):
     """The diagnosis would not recognize it in a sentence, and would pass it on without evidence."""
     in_sentence = re.compile(r" .*quorum\.etcd\.(replace|remove|recover|restore)\b")
     elsewhere = re.compile(r"^(?!_core/(backup|deploy|diagnosis|health|member|refusals)/)")
-    assert found(in_sentence, advice.PLAYBOOK, elsewhere) == []
+    assert found(texts, in_sentence, advice.PLAYBOOK, elsewhere) == []
 
 
-def test_templates_have_one_field_for_each_value():
-    for call in literal_calls("advise"):
+def test_templates_have_one_field_for_each_value(calls):
+    for call in literal_calls(calls, "advise"):
         assert call.args[0].value.count("{}") == len(call.args) - 1, ast.unparse(call)
 
 
-def test_templates_are_literal():
+def test_templates_are_literal(calls):
     """A member name or a path may contain braces."""
-    templates = [call.args[0] for call in CALLS if called(call) == "advise"]
+    templates = [call.args[0] for call in calls if called(call) == "advise"]
     assert [ast.unparse(one) for one in templates if not isinstance(one, (ast.Constant, ast.Name))] == []
 
 
