@@ -14,7 +14,19 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice 
 from tests.small_scope.advice import effects
 from tests.small_scope.advice.judge import DEAD_END
 from tests.small_scope.advice.search import CIRCLE, search
-from tests.small_scope.advice.states import DAMAGED, EMPTIED, HEALTHY, LOST, STOPPED, UNSTARTED, Node, State, states
+from tests.small_scope.advice.states import (
+    DAMAGED,
+    EMPTIED,
+    HEALTHY,
+    LEARNER,
+    LOST,
+    NEW_HOST,
+    STOPPED,
+    UNSTARTED,
+    Node,
+    State,
+    states,
+)
 
 
 @pytest.mark.slow
@@ -24,6 +36,27 @@ def test_the_next_steps_lead_to_a_healthy_cluster(is_foreign):
     assert not found.broken, str(found)
     assert found.initial > 2000
     assert all(successors or state.is_healthy for state, successors in found.successors.items())
+
+
+@pytest.mark.parametrize(
+    "state",
+    [
+        State((Node(HEALTHY), Node(UNSTARTED, is_listed=False))),
+        State((Node(STOPPED), Node(UNSTARTED, is_listed=False))),
+        State((Node(HEALTHY, is_renamed=True), Node(UNSTARTED))),
+        State((Node(HEALTHY, LEARNER, is_listed=False), Node(HEALTHY), Node(UNSTARTED)), is_mute=True),
+        State((Node(HEALTHY, LEARNER, is_listed=False), Node(STOPPED))),
+        State((Node(EMPTIED, is_blank=True),)),
+        State((Node(DAMAGED, LEARNER), NEW_HOST, Node(HEALTHY)), is_foreign=True),
+        State((Node(EMPTIED, LEARNER, is_blank=True), Node(HEALTHY)), is_foreign=True),
+    ],
+    ids=str,
+)
+def test_the_next_steps_lead_out_of_an_unusual_state(state):
+    """These states reach the branches that no other fast test does. The coverage check omits the slow search."""
+    found = search([state])
+    assert not found.broken, str(found)
+    assert any(reached.is_healthy for reached in found.successors)
 
 
 def start_the_first_host(roster, *_arguments):
