@@ -28,7 +28,7 @@ MARKS = (
     "option(NAME, ...): takes these module options to their effect; see test_option_coverage.py",
     "sampled(PARAMETER): `make integration` runs each case with only some values of this parameter",
     "several_releases: starts etcd releases that its marks and parameters do not name",
-    "slow: takes seconds, for etcd's health interval, a time-out or a program; `make quick` leaves it out",
+    "slow: takes seconds, for a wait, a program or many cases; runs in `make test PART=rest`, not in `make quick`",
 )
 SET_OF_STRINGS = re.compile(r"\{'[^']*', '")
 

@@ -121,11 +121,12 @@ TIERS = {
         replace(_scenarios("default", "remove_leader"), background=True),
         Step(
             "unit",
-            ("unit", "COVERAGE=core", _UNIT_TESTS, f"ARGS=-m 'not hypothesis' {_COLLECTION_ONLY}"),
+            ("unit", "COVERAGE=core", _UNIT_TESTS, f"ARGS=-m 'not hypothesis and not slow' {_COLLECTION_ONLY}"),
             unprivileged=True,
         ),
         _modules("--quick"),
         *_deferred(
+            Step("unit", ("unit", _UNIT_TESTS, f"ARGS=-m 'not hypothesis and slow' {_COLLECTION_ONLY}")),
             Step("properties", ("properties", _UNIT_TESTS, f"ARGS={_COLLECTION_ONLY}")),
             _modules("--not-quick"),
             _integration("changes", ONE_RELEASE, "ARGS=-n 0 -m 'not expensive'", optional=True),

@@ -479,6 +479,7 @@ def cases() -> list[Any]:
 
 
 @pytest.mark.parametrize(("variables", "words"), cases())
+@pytest.mark.slow
 def test_a_wrong_value_gets_one_error_that_names_its_variable(complaints, variables, words):
     """One also if other variables are made of it; two for an archive of which neither path nor checksum is right."""
     said = complaints(**variables)
