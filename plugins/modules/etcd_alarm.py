@@ -46,6 +46,9 @@ options:
     description:
       - Whether to compact the key history before defragmenting if a member uses more than 90 percent of its quota. With
         V(true), both happen even if no alarm has been raised yet. The latest value of every key is kept.
+      - Because of an etcd bug, a compaction loses the keys that the transaction at its revision has deleted and put
+        again. The module lists all keys to detect that. It then compacts at an earlier revision or not at all, and
+        warns.
       - Watchers that start or resume at an older revision receive the error C(required revision has been compacted) and
         must read the keys again. Kubernetes does this automatically.
     type: bool
@@ -98,6 +101,12 @@ text:
   sample: |
     NOSPACE raised by n1
     n1 has 17000000 bytes, 4000000 in use, 101% of a quota of 16777216
+compacted_revision:
+  description: The revision up to which the task has compacted the history, or V(null) if it has compacted nothing.
+  type: int
+  returned: success
+  sample: 5120
+  version_added: 0.6.0
 defragmented:
   description: The defragmented members, in the order of defragmentation.
   type: list

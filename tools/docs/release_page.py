@@ -68,6 +68,7 @@ def _upgrade_effect(rule: versions.VersionRule) -> str:
 
 def _affected_patches(rule: versions.VersionRule, minor: tuple[int, int], introduced: int = 0) -> str:
     """For example `all 3.4` or `3.5.0 to 3.5.29`; empty if the minor version is unaffected."""
+    introduced = max(introduced, rule.introduced.get(minor, 0))
     first = max(rule.since, (*minor, introduced))[2] if rule.since[:2] <= minor else None
     if first is None or not rule.affects((*minor, first)):
         return ""

@@ -62,14 +62,19 @@ class Blob(t.NamedTuple):
 class KeyValue(t.NamedTuple):
     value: bytes
     mod_revision: int
+    create_revision: int = 0
 
 
 class TxnResult(t.NamedTuple):
-    """The response to a transaction. `found` has the value and revision of each existing key that it has read."""
+    """The response to a transaction. `found` has the value and revision of each existing key that it has read.
+
+    `total` is the number of keys in the ranges that it has read, regardless of their limits.
+    """
 
     succeeded: bool
     revision: int
     found: dict[bytes, KeyValue]
+    total: int = 0
 
 
 class PasswordCheck(t.NamedTuple):
@@ -162,7 +167,8 @@ class Endpoint(abc.ABC):
     def compact(self, revision: int, timeout: float | None = None) -> None:
         """Discards the history before `revision`, and blocks until this member has freed the space.
 
-        Raises COMPACTED_REVISION if it is already compacted. Watchers at an earlier revision are cancelled.
+        Raises COMPACTED_REVISION if it is already compacted. Watchers at an earlier revision are cancelled. SOME
+        REVISIONS LOSE KEYS, so take it from `find_safe_revision`.
         """
 
     @abc.abstractmethod

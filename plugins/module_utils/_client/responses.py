@@ -109,12 +109,14 @@ def count(response: Fields) -> int:
 def txn(response: Fields) -> TxnResult:
     """Parses a Txn response, including the keys that its range operations have read."""
     key_values = {}
+    total = 0
     for operation in response.get("responses") or ():
+        total += count(operation.get("response_range", {}))
         for fields in operation.get("response_range", {}).get("kvs") or ():
             key_values[_bytes_field(fields, "key")] = KeyValue(
-                _bytes_field(fields, "value"), _int_field(fields, "mod_revision")
+                _bytes_field(fields, "value"), _int_field(fields, "mod_revision"), _int_field(fields, "create_revision")
             )
-    return TxnResult(bool(response.get("succeeded")), _int_field(_header(response), "revision"), key_values)
+    return TxnResult(bool(response.get("succeeded")), _int_field(_header(response), "revision"), key_values, total)
 
 
 def lease_exists(response: Fields) -> bool:

@@ -20,6 +20,12 @@ def read_at_revision(key: bytes, revision: int) -> Fields:
     return {"success": [{"request_range": {"key": key, "revision": revision, "keys_only": True}}]}
 
 
+def list_keys(start: bytes, revision: int, limit: int) -> Fields:
+    """Returns a transaction that reads up to `limit` keys from `start` on at a revision, without their values."""
+    read = {"key": start, "range_end": b"\0", "revision": revision, "limit": limit, "keys_only": True}
+    return {"success": [{"request_range": read}]}
+
+
 def compare_value(key: bytes, value: bytes) -> Fields:
     """Returns a transaction that succeeds if the key has this value."""
     # The response omits the stored value, which may have any size.

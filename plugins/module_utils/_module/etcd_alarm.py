@@ -49,6 +49,7 @@ def _module_result(outcome: Outcome, check_mode: bool) -> Result:
     return {
         **maintenance_data(outcome, check_mode),
         **alarm_data(after),
+        "compacted_revision": outcome.compacted_revision,
         "diff": {
             "before": alarms_text(outcome.before),
             "after": alarms_text(after) + check_mode_diff(outcome, check_mode),

@@ -20,6 +20,7 @@ from ..refusals.refusal import Refusal, run_checks
 from ..state.model import CORRUPT, NOSPACE, Alarm, Cluster, Member, Status, hex_id
 from ..state.quorum import alarms_of, has_alarm, quorum_of
 from ..state.steps import COMPACT, DISARM_CORRUPT, DISARM_NOSPACE, Step
+from .compaction import HELD_BACK, HELD_BACK_CAUSE, HELD_BACK_STEP
 from .concerns import QUOTA_LIMIT_PERCENT
 from .consistency import GUIDE, sides_text, wrong_members
 from .defragmentation import check_all_ready, check_defrag_bug, defragmentation_steps, is_defragmented
@@ -166,7 +167,7 @@ def _plan_free_space(cluster: Cluster, options: DisarmOptions, done: t.Sequence[
     """Plans the steps that bring every database below QUOTA_LIMIT_PERCENT of its quota, or refuses if none can."""
     compaction = Step(COMPACT)
     over_limit = [member for member in cluster.members if exceeds_limit(cluster, member)]
-    will_compact = options.compact and bool(over_limit) and compaction not in done
+    will_compact = options.compact and bool(over_limit) and compaction not in done and HELD_BACK not in done
     outcome = run_checks(
         (
             lambda: check_all_ready(cluster),
@@ -247,7 +248,7 @@ def _check_space_freed(
     The in-use size reflects a compaction only after the next write (bbolt releases pages with the next transaction),
     which NOSPACE blocks. After a compaction, only defragmenting reveals how much space was freed.
     """
-    is_size_stale = will_compact or Step(COMPACT) in done
+    is_size_stale = will_compact or Step(COMPACT) in done or HELD_BACK in done
     learners = [member for member in over_limit if member.is_learner]
     full = [
         member
@@ -258,6 +259,9 @@ def _check_space_freed(
         return None
     usage = "; ".join(describe_usage(cluster, member) for member in learners or full)
     next_step = _learner_remedy(learners[0]) if learners else _space_remedy(options)
+    if HELD_BACK in done and not learners:
+        usage += f". {HELD_BACK_CAUSE}"
+        next_step = advise(HELD_BACK_STEP)
     attempt = "disarm NOSPACE" if has_alarm(cluster, NOSPACE) else "prevent NOSPACE"
     return Refusal(
         codes.SPACE_NOT_FREED,

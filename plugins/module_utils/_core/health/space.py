@@ -18,6 +18,7 @@ from ..refusals.refusal import Refusal, run_checks
 from ..state.model import Cluster, Status
 from ..state.sizes import size_text
 from ..state.steps import COMPACT, DEFRAGMENT, Step
+from .compaction import HELD_BACK
 
 if t.TYPE_CHECKING:
     from ..records.hosts import Disk
@@ -94,7 +95,7 @@ class Space(t.NamedTuple):
             for step in verdict.steps
             if step.action == DEFRAGMENT
         }
-        compacts = Step(COMPACT) in (*verdict.steps, *done)
+        compacts = Step(COMPACT) in (*verdict.steps, *done) and HELD_BACK not in done
         outcome = run_checks([lambda: self._check_disk_space(sizes, compacts)], self.accept)
         if isinstance(outcome, Refusal):
             return outcome

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 Version = t.Tuple[int, int, int]
 
@@ -58,17 +58,19 @@ class VersionRule:
     """A bug or limitation, and the etcd versions that have it.
 
     `fixed` maps a minor version to its first fixed patch, or to None if it was never fixed. Minor versions below the
-    listed ones are affected; those above are not. `since` is the first affected version.
+    listed ones are affected; those above are not. `since` is the first affected version. `introduced` maps a minor
+    version to its first affected patch, for a bug that was backported.
     """
 
     summary: str
     fixed: t.Mapping[tuple[int, int], int | None]
     since: Version = (0, 0, 0)
+    introduced: t.Mapping[tuple[int, int], int] = field(default_factory=dict)
 
     def affects(self, version: Version) -> bool:
-        if version < self.since:
-            return False
         minor = version[:2]
+        if version < self.since or version[2] < self.introduced.get(minor, 0):
+            return False
         if minor in self.fixed:
             patch = self.fixed[minor]
             return patch is None or version[2] < patch
@@ -191,6 +193,14 @@ RECEIVED_SNAPSHOT_NOT_SYNCED = VersionRule(
 DEFRAG_NOT_SYNCED = VersionRule(
     "a power loss after a defragmentation may bring back the member's old database",
     {(3, 4): None, (3, 5): 37, (3, 6): 18, (3, 7): 5},
+)
+
+# etcd issue 22376, since PR 18274: server/storage/mvcc/key_index.go doCompact keeps the deletion instead of the put.
+COMPACTION_LOSES_KEYS = VersionRule(
+    "a compaction loses the keys that the transaction at its revision has deleted and put again",
+    {(3, 4): None, (3, 5): None, (3, 6): None, (3, 7): None},
+    since=(3, 4, 34),
+    introduced={(3, 5): 16},
 )
 
 CRITICAL_BUGS = (

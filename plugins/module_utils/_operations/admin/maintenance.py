@@ -14,6 +14,7 @@ import typing as t
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._core.health.alarms import KIND_OF
+from ..._core.health.compaction import HELD_BACK, HELD_BACK_CAUSE
 from ..._core.health.space import failed_defragmentation_step
 from ..._core.member.plan import Plan, Verdict
 from ..._core.refusals import server, terms
@@ -27,6 +28,7 @@ from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
 from ..cluster.lock import MembershipLock
 from ..cluster.observe import observe
+from ..cluster.safe_revision import find_safe_revision
 from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
 from ..member.request import endpoint_for, request, wait_for_propagation
 
@@ -53,6 +55,7 @@ class Outcome(t.NamedTuple):
     freed: tuple[DefragResult, ...]
     waits: tuple[Wait, ...]
     warnings: tuple[Text, ...]
+    compacted_revision: int | None = None
 
 
 def maintain(
@@ -94,6 +97,8 @@ class _Run:
         self._done: list[Step] = []
         self._freed: list[DefragResult] = []
         self._failures = 0
+        self._compacted: int | None = None
+        self._is_held_back = False
 
     def run(self) -> Outcome:
         """Runs the maintenance, and then releases the membership lock. Raises ApplyFailed with the progress so far."""
@@ -115,7 +120,8 @@ class _Run:
             cluster = self._observe_with_retry()
             self._latest = cluster
             before = before or cluster
-            verdict = self._plan(cluster, tuple(self._done))
+            done = tuple(self._done)
+            verdict = self._plan(cluster, (*done, HELD_BACK) if self._is_held_back else done)
             if isinstance(verdict, Refusal):
                 self._waiter.wait_out(verdict, cluster)
                 continue
@@ -123,9 +129,10 @@ class _Run:
             warnings.update(dict.fromkeys(verdict.warnings))
             if not verdict.steps or self._check_mode:
                 waits = tuple(self._waiter.waits)
-                return Outcome(
-                    before, cluster, first_plan, tuple(self._done), tuple(self._freed), waits, tuple(warnings)
-                )
+                if self._is_held_back:
+                    warnings[f"{HELD_BACK_CAUSE}."] = None
+                freed = tuple(self._freed)
+                return Outcome(before, cluster, first_plan, done, freed, waits, tuple(warnings), self._compacted)
             if self._ensure_lock(cluster):
                 self._execute(verdict.steps[0], cluster)
 
@@ -174,7 +181,8 @@ class _Run:
         elif not self._request(step, cluster):
             return
         self._waiter.record_progress(began)
-        if step not in self._done:
+        was_omitted = step.action == steps.COMPACT and self._is_held_back and not self._compacted
+        if step not in self._done and not was_omitted:
             self._done.append(step)
         if step.action == steps.DEFRAGMENT and self._lock is not None:
             # The remaining TTL may be too short for the next member.
@@ -223,18 +231,18 @@ class _Run:
         wait_for_propagation(self._pool, cluster, step, self._clock)
 
     def _compact(self, _step: Step, cluster: Cluster) -> None:
-        """Compacts the keyspace to the newest revision, and waits until every member has finished."""
-        revision = max(status.revision for status in cluster.statuses)
+        """Compacts the keyspace to the newest safe revision, if any, and waits until every member has finished."""
+        newest = max(status.revision for status in cluster.statuses)
         began = self._clock.monotonic()
-        deadline = began + COMPACTION_TIMEOUT_SECONDS
         try:
-            self._voter(cluster).compact(revision, timeout=COMPACTION_TIMEOUT_SECONDS)
-        except EtcdError as error:
-            if error.code != errors.COMPACTED_REVISION:
-                raise
+            revision = find_safe_revision(self._voter(cluster), cluster, newest)
+            deadline = self._clock.monotonic() + COMPACTION_TIMEOUT_SECONDS
+            if revision is not None:
+                self._compact_at(revision, cluster)
         finally:
             # The compaction time must not shorten a later wait for unresponsive members.
             self._waiter.record_progress(began)
+        self._is_held_back = revision != newest
         # Members compact independently, so wait until the size in use is stable on all of them.
         previous_sizes: dict[int, int] = {}
         while self._clock.monotonic() < deadline:
@@ -243,6 +251,18 @@ class _Run:
                 return
             previous_sizes = sizes
             self._clock.sleep(SIZE_POLL_SECONDS)
+
+    def _compact_at(self, revision: int, cluster: Cluster) -> None:
+        """Requests a compaction, and records its revision unless that was already compacted."""
+        earlier = self._compacted
+        # If the response is lost, the next attempt finds the revision compacted.
+        self._compacted = revision
+        try:
+            self._voter(cluster).compact(revision, timeout=COMPACTION_TIMEOUT_SECONDS)
+        except EtcdError as error:
+            if error.code != errors.COMPACTED_REVISION:
+                raise
+            self._compacted = earlier
 
     def _disarm(self, step: Step, cluster: Cluster) -> None:
         self._voter(cluster).alarm_disarm(Alarm(step.member_id, KIND_OF[step.action]))

@@ -14,7 +14,13 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
-from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint, KeyspaceHash
+from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import (
+    Connection,
+    Endpoint,
+    KeyspaceHash,
+    KeyValue,
+    TxnResult,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     Alarm,
@@ -129,6 +135,8 @@ class ScriptedCluster:
         self.storage_version = self.downgrade_target = ""
         self.revision = 1
         self.compacted = 0
+        self.creations: dict[bytes, list[int]] = {}
+        """The revisions at which each key was created. All but the first have deleted it and put it again."""
         self.sizes: dict[int, int] = {}
         self.size_in_use = 10
         self.quota = 100
@@ -310,6 +318,18 @@ class ScriptedEndpoint(ScriptedAuth, Endpoint):
     def compact(self, revision: int, timeout: float | None = None) -> None:
         self._cluster.change(self.url, "compact", lambda: setattr(self._cluster, "compacted", revision))
 
+    def txn(self, request: dict[str, Any], timeout: float | None = None) -> TxnResult:
+        """Answers one read of a key, or of all keys from it on, at a revision."""
+        read = request["success"][0]["request_range"]
+        if read["revision"] < self._cluster.compacted:
+            raise EtcdError(errors.COMPACTED_REVISION, "compacted", self.url)
+        found = []
+        for key, creations in sorted(self._cluster.creations.items()):
+            created = max((revision for revision in creations if revision <= read["revision"]), default=0)
+            if created and (key >= read["key"] if "range_end" in read else key == read["key"]):
+                found.append((key, KeyValue(b"", created, created)))
+        return TxnResult(True, self._cluster.revision, dict(found[: read.get("limit")]), len(found))
+
     def defragment(self, timeout: float | None = None) -> None:
         sizes = {self._number: self._cluster.size_in_use}
         self._cluster.change(self.url, "defragment", lambda: self._cluster.sizes.update(sizes))
@@ -366,7 +386,7 @@ class ScriptedEndpoint(ScriptedAuth, Endpoint):
     def _unscripted(self, *_arguments: Any, **_options: Any) -> Any:
         raise NotImplementedError
 
-    txn = lease_exists = _unscripted
+    lease_exists = _unscripted
 
     def close(self) -> None:
         pass

@@ -6,6 +6,7 @@
 from dataclasses import replace
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.compaction import HELD_BACK
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.key_usage import MAX_PREFIXES, KeyUsage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.space import (
     Room,
@@ -53,6 +54,11 @@ def test_an_accepted_or_unknown_disk_is_a_warning(space):
 def test_history_that_is_compacted_needs_no_room(live, is_complete, compacts, fits):
     space = Space(ROOMS, lambda: usage_of({b"k": live}, is_complete))
     assert isinstance(space.check_plan(Plan(STEPS), FULL, [Step(COMPACT)] * compacts), Plan) == fits
+
+
+def test_history_needs_room_if_the_compaction_was_held_back():
+    space = Space(ROOMS, lambda: usage_of({b"k": MB}))
+    assert space.check_plan(Plan(STEPS), FULL, [Step(COMPACT), HELD_BACK]).code == "disk_full"
 
 
 def test_a_disk_without_inodes_has_no_room_and_that_of_the_wal_is_ignored():

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from typing import Any
+from unittest import mock
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.alarms import DisarmOptions, plan_disarming
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import (
     Threshold,
@@ -18,8 +20,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmen
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.admin.maintenance import Outcome, maintain
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import ApplyFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.observe import observe
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.safe_revision import find_safe_revision
 
-from ..scripted_cluster import LOST, ScriptedCluster
+from ..scripted_cluster import LOST, ScriptedCluster, ScriptedEndpoint
 
 CHANGES = ("compact", "defragment", "disarm", "move")
 
@@ -137,3 +141,65 @@ def test_a_cluster_that_is_full_is_compacted_defragmented_and_disarmed():
 def test_already_compacted_revision_is_not_an_error():
     cluster = scripted(compact=[errors.COMPACTED_REVISION])
     assert disarm(cluster).done[0].action == "compact"
+
+
+def with_history(creations: dict[bytes, list[int]], **script: Any) -> ScriptedCluster:
+    cluster = scripted(**script)
+    cluster.revision = 20
+    cluster.creations = creations
+    return cluster
+
+
+@pytest.mark.parametrize(
+    ("creations", "revision"),
+    [([20], 20), ([2, 19], 20), ([2, 20], 19), ([2, 19, 20], 18), ([*range(13, 21)], 12), ([*range(2, 21)], None)],
+)
+def test_no_revision_that_recreates_a_key_is_compacted(creations, revision):
+    cluster = with_history({b"a": [2], b"z": creations})
+    outcome = disarm(cluster)
+    assert (outcome.compacted_revision, cluster.compacted) == (revision, revision or 0)
+    assert ("compact" in [step.action for step in outcome.done]) == (revision is not None)
+    assert len(outcome.warnings) == (revision != 20)
+    assert cluster.alarms == set()
+
+
+def test_compaction_is_not_reported_if_the_safe_revision_was_already_compacted():
+    cluster = with_history({b"z": [2, 20]}, compact=[errors.COMPACTED_REVISION])
+    cluster.compacted = 19
+    outcome = disarm(cluster)
+    assert (outcome.compacted_revision, outcome.done[0].action) == (None, "defragment")
+
+
+def test_compaction_with_a_lost_response_is_reported():
+    cluster = with_history({b"z": [2, 20]}, compact=[LOST, errors.COMPACTED_REVISION])
+    outcome = disarm(cluster)
+    assert (outcome.compacted_revision, outcome.done[0].action) == (19, "compact")
+
+
+def test_an_unaffected_version_is_compacted_at_its_newest_revision():
+    cluster = with_history({b"z": [2, 20]})
+    cluster.version = "3.4.23"
+    assert find_safe_revision(None, observe(cluster.pool()), 20) == 20
+
+
+@pytest.mark.parametrize("position", range(7))
+def test_every_page_is_searched_even_if_it_must_shrink(monkeypatch, position):
+    cluster = with_history({b"%d" % number: [2, 20] if number == position else [2] for number in range(7)})
+    txn = ScriptedEndpoint.txn
+
+    def limited(endpoint, request, timeout=None):
+        if request["success"][0]["request_range"].get("limit", 1) > 3:
+            raise EtcdError(errors.NOT_ETCD, "the response is too large")
+        return txn(endpoint, request)
+
+    monkeypatch.setattr(ScriptedEndpoint, "txn", limited)
+    assert disarm(cluster).compacted_revision == 19
+
+
+@pytest.mark.parametrize("code", [errors.PERMISSION_DENIED, errors.TIMEOUT])
+def test_nothing_is_compacted_if_the_keys_cannot_be_read(monkeypatch, code):
+    cluster = with_history({b"z": [2]})
+    monkeypatch.setattr(ScriptedEndpoint, "txn", mock.Mock(side_effect=EtcdError(code, "failed")))
+    with pytest.raises(ApplyFailed) as stop:
+        disarm(cluster)
+    assert (stop.value.cause.code, changes(cluster)) == (code, [])
