@@ -92,7 +92,7 @@ def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
     outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", KEYS_DIFFER in params["accept"], review)
     warnings += _run_check(params, review.check_containers)
     warnings += review.warnings()
-    warnings += _run_check(params, lambda: rules.check_quota(cluster, size, params["quota"]))
+    warnings += _run_check(params, lambda: rules.check_quota(cluster, size, params["quota"], keyspace.safe_revision))
     os.replace(f"{staging}.plan", staging)
     return {"outcomes": outcomes, "owned": list(review.owned()), "managers": managers, "warnings": warnings}
 

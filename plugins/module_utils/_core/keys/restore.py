@@ -176,10 +176,13 @@ def check_alarms(cluster: Cluster) -> Refusal | None:
     return None
 
 
-def check_quota(cluster: Cluster, size: int, configured_quota: int) -> Refusal | None:
+def check_quota(
+    cluster: Cluster, size: int, configured_quota: int, safe_revision: t.Callable[[], int | None]
+) -> Refusal | None:
     """Refuses to write `size` bytes of keys if a member's database could exceed its quota.
 
-    `configured_quota` applies to a member that does not report its own.
+    `configured_quota` applies to a member that does not report its own. `safe_revision` returns a revision at which a
+    compaction loses no key. It is slow, so it is called only for a refusal.
     """
     needed = _PAGE_FACTOR * size
     for status in cluster.statuses:
@@ -192,19 +195,19 @@ def check_quota(cluster: Cluster, size: int, configured_quota: int) -> Refusal |
                 f"the keys need up to {size_text(needed)}, and the database of {label} already has "
                 f"{size_text(status.db_size)} of its quota of {size_text(quota)}. A NOSPACE alarm would "
                 "stop the writes of all clients",
-                _quota_step(cluster, needed, quota),
+                _quota_step(cluster, needed, quota, safe_revision),
             )
     return None
 
 
-def _quota_step(cluster: Cluster, needed: int, quota: int) -> Text:
+def _quota_step(cluster: Cluster, needed: int, quota: int, safe_revision: t.Callable[[], int | None]) -> Text:
     """Returns the next step for keys that exceed the quota: raise it with 25% to spare, or compact the history."""
     sufficient = max(_size_after(status, needed) for status in cluster.statuses) * 5 // 4
     step = f"Set quota-backend-bytes to {sufficient} or more on all members, or restore fewer keys in each run."
-    if needed >= quota:
-        return step
     # Deleted values take up space until a compaction.
-    revision = min(status.revision for status in cluster.statuses)
+    revision = safe_revision() if needed < quota else None
+    if revision is None:
+        return step
     template = "If no client needs the history, you can free its space: run etcdctl compaction --physical {}, then {}."
     defragment = terms.playbook("maintain", defrag_threshold="0", defrag_min_size="0")
     return in_order(step, advise(template, str(revision), defragment))

@@ -12,6 +12,7 @@ from ..._client import errors, transactions
 from ..._client.errors import EtcdError
 from ..._core.keys.restore import Live, Record
 from ..cluster.changeable import observe_changeable
+from ..cluster.safe_revision import find_safe_revision
 from ..cluster.waiting import Waiter
 
 if t.TYPE_CHECKING:
@@ -124,6 +125,14 @@ class Keyspace:
             # After a compaction, etcd's acknowledgment of the put is the only evidence.
             return True
         return key in stored and stored[key].mod_revision == revision
+
+    def safe_revision(self) -> int | None:
+        """Returns a recent revision at which a compaction loses no key, or None if the search fails."""
+        newest = min(status.revision for status in self.cluster.statuses)
+        try:
+            return find_safe_revision(self._endpoint(), self.cluster, newest)
+        except EtcdError:
+            return None
 
     def _compare_one(self, record: Record) -> Live:
         """Compares a record with its key in the cluster. etcd does the comparison, and so need not send the value."""

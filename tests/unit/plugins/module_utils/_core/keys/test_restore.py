@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys import restore
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.restore import Live, Record, Source, Tally
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     Alarm,
     Cluster,
@@ -80,8 +82,15 @@ def test_no_consent_overrides_an_alarm(kind, code):
 )
 def test_the_fullest_member_decides_whether_the_keys_fit(file, in_use, quota, configured, keys, fits):
     full = replace(STATUS, db_size=file * MIB, db_size_in_use=in_use * MIB, db_size_quota=quota * MIB)
-    refusal = restore.check_quota(replace(CLUSTER, statuses=(STATUS, full)), keys * MIB, configured * MIB)
+    refusal = restore.check_quota(replace(CLUSTER, statuses=(STATUS, full)), keys * MIB, configured * MIB, lambda: 7)
     assert (refusal and refusal.code) == (None if fits else "quota_exceeded")
+
+
+@pytest.mark.parametrize(("safe_revision", "advised"), [(7, ["7"]), (None, [])])
+def test_a_compaction_is_advised_only_at_a_safe_revision(safe_revision, advised):
+    full = replace(STATUS, revision=9, db_size=90 * MIB, db_size_in_use=90 * MIB, db_size_quota=100 * MIB)
+    refusal = restore.check_quota(replace(CLUSTER, statuses=(full,)), 20 * MIB, 0, lambda: safe_revision)
+    assert re.findall(r"compaction --physical (\w+)", wording(refusal.next_step, MODULE)) == advised
 
 
 def test_a_report_has_a_few_names_and_no_value():
