@@ -106,7 +106,7 @@ compacted_revision:
   type: int
   returned: success
   sample: 5120
-  version_added: 0.6.0
+  version_added: 0.7.0
 defragmented:
   description: The defragmented members, in the order of defragmentation.
   type: list

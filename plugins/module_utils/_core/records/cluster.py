@@ -115,10 +115,27 @@ class OutcomeData(t.TypedDict):
     changed: bool
 
 
-class Maintained(OutcomeData):
-    """The result of etcd_alarm, with the actions that it has completed."""
+class Defragmented(t.TypedDict):
+    """A member's database sizes around its defragmentation, in bytes."""
 
-    done: list[str]
+    name: str
+    before: int
+    after: int
+    freed: int
+
+
+class Maintained(OutcomeData):
+    """The result of etcd_defrag, with the planned and the completed steps."""
+
+    plan: list[MoveData]
+    done: list[MoveData]
+    defragmented: list[Defragmented]
+
+
+class Disarmed(Maintained):
+    """The result of etcd_alarm."""
+
+    compacted_revision: int | None
 
 
 class Enabled(OutcomeData, total=False):

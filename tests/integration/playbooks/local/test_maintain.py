@@ -17,7 +17,7 @@ from etcd_testbed.writer import Writer
 from tests.support import ansible_playbook
 from tests.support.ansible_playbook import TaskEnded
 
-ROOM, DEFRAGMENTATION = "Free database space", "Defragment any members"
+ROOM, DEFRAGMENTATION, SUMMARY = "Free database space", "Defragment any members", "Show the summary"
 
 
 class Maintenance:
@@ -46,7 +46,7 @@ class Maintenance:
         (folder / "maintain.yml").write_text(yaml.safe_dump([play]))
 
     def run(self, *arguments: str, **variables: Any) -> dict[str, TaskEnded]:
-        """What the tasks that may change the cluster came to, by the beginnings of their names."""
+        """What the tasks that may change the cluster, and the summary, came to, by the beginnings of their names."""
         given = [f"--extra-vars={yaml.safe_dump(variables, default_flow_style=True)}"] if variables else []
         ended = ansible_playbook.run(
             [str(self._folder / "maintain.yml"), f"-i{self._folder / 'inventory.yml'}", *given, *arguments],
@@ -54,7 +54,7 @@ class Maintenance:
         )
         return {
             name: event
-            for name in (ROOM, DEFRAGMENTATION)
+            for name in (ROOM, DEFRAGMENTATION, SUMMARY)
             for event in ended
             if event.name.rpartition(" : ")[2].startswith(name)
         }
@@ -79,6 +79,9 @@ def test_a_full_cluster_takes_writes_again_and_has_lost_none(etcd_cluster: Clust
         cured = maintenance.run()
         assert set(actions(cured[ROOM])) >= set(actions(foreseen[ROOM], "plan"))
         assert actions(cured[ROOM])[-1] == "disarm_nospace"
+        changes = " ".join(cured[SUMMARY].result["summary"]["changes"])
+        assert str(cured[ROOM].result["compacted_revision"]) in changes
+        assert all(member["name"] in changes for member in cured[ROOM].result["defragmented"])
         writer.wait_acknowledged(10)
         report = writer.stop()
     assert (report.lost, report.violations) == (0, ()), report
@@ -92,5 +95,6 @@ def test_what_is_worth_it_is_defragmented_once_and_the_leader_last(etcd_cluster:
     made = maintenance.run(etcd_cluster_defrag_min_size=MIB)
     assert actions(made[DEFRAGMENTATION]) == ["defragment", "defragment", "move_leader", "defragment"]
     again = maintenance.run(etcd_cluster_defrag_min_size=MIB)
-    assert [ended.outcome for ended in again.values()] == ["ok", "ok"]
+    assert [ended.outcome for ended in again.values()] == ["ok", "ok", "ok"]
+    assert again[SUMMARY].result["summary"]["changes"] == []
     assert not any(ended.changed for ended in again.values())

@@ -12,7 +12,6 @@ import typing as t
 from ...records.cluster import OutcomeData
 from ...records.steps import HistoryData
 from ...service.jobs import KINDS
-from ...state.steps import COMPACT, DEFRAGMENT, DISARM_CORRUPT, DISARM_NOSPACE
 from ..install import jobs
 from ..install.etcdctl import due_script, lacks_script
 from ..run.pending import stages_certificates
@@ -52,23 +51,12 @@ _RESULTS: dict[str, t.Callable[[Run], OutcomeData | None]] = {
     "Changed the root password.": lambda run: run.enabled if has_changed_password(run) else None,
     "Reset the root password.": lambda run: run.password_reset,
     "Updated the clients.": lambda run: run.client_results,
-    "Freed database space.": lambda run: _alarm_result_with(run, COMPACT, DEFRAGMENT),
-    "Disarmed the alarms.": lambda run: _alarm_result_with(run, DISARM_NOSPACE, DISARM_CORRUPT),
-    "Defragmented the databases above the threshold.": lambda run: run.defrag,
     "Canceled the downgrade.": lambda run: run.cancelled,
 }
 
 
 def has_changed_password(run: Run) -> bool:
     return bool(run.enabled and run.enabled.get("password_changed"))
-
-
-def _alarm_result_with(run: Run, *actions: str) -> OutcomeData | None:
-    """Returns the result of etcd_alarm if it has taken one of these actions, and otherwise None."""
-    result = run.alarms
-    if result and any(action in result.get("done", ()) for action in actions):
-        return result
-    return None
 
 
 def applied_changes(run: Run) -> list[list[str]]:

@@ -17,6 +17,7 @@ from ..install.etcdctl import script_path
 from ..run.group import query_host
 from ..run.state import Run, label, unique
 from ..tls.signing import keyless_state
+from . import maintenance_summary
 from .changes import applied_changes, change_sentences
 from .outcomes import CHANGE, NEXT_STEP, preview_notes, summary_notes
 from .uninstall_summary import affected_lines, leftover_lines
@@ -95,9 +96,13 @@ def summary(run: Run, state: Membership | None, exists: Exists) -> SummaryData:
     uninstall_sections: SummaryData = {}
     if run.operation.removes_cluster:
         uninstall_sections = {"remains": leftover_lines(run), "affected": affected_lines(run)}
+    if run.desired["read_only"] and run.operation.maintains:
+        return {"next_steps": list(maintenance_summary.planned_notes(run))}
     if run.desired["read_only"]:
         return {**uninstall_sections, "next_steps": preview_notes(run)}
     playbook_notes = list(summary_notes(run))
+    if run.operation.maintains:
+        playbook_notes[:0] = [(CHANGE, text) for text in maintenance_summary.changes(run)]
     members = state.get("members", []) if state else []
     quorum = state.get("quorum") if state else None
     backup_reminders = []

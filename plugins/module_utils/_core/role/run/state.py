@@ -14,6 +14,7 @@ from ...records.certificates import Ca, HostCertificatesData, Issued
 from ...records.clients import Update
 from ...records.cluster import (
     Added,
+    Disarmed,
     Enabled,
     Maintained,
     MemberData,
@@ -174,14 +175,14 @@ class Run:
     scheduled = _Optional[Scheduled]("jobs")
     unscheduled = _Optional[Scheduled]("jobs")
     corrected = _Optional[Scheduled]("jobs")
-    alarms = _Optional[Maintained](shared=True)
+    alarms = _Optional[Disarmed](shared=True)
     # The results for the hosts outside --limit, on which nothing can be registered.
     excluded_options = _Optional[Data]("results", shared=True)
     excluded_observed = _Optional[Data]("results", shared=True)
     # The summary needs only to know whether these have changed.
     ca_created = _Optional[OutcomeData](shared=True)
     password_reset = _Optional[OutcomeData](shared=True)
-    defrag = _Optional[OutcomeData](shared=True)
+    defrag = _Optional[Maintained](shared=True)
     cancelled = _Optional[OutcomeData](shared=True)
     maybe_backup_run = _Optional[BackupData](shared=True, name="backup_run")
 

@@ -36,7 +36,10 @@ ADDED = {*COMMON, "time", "requested"}
 DOCUMENTED = [
     (cluster.Enabled, "etcd_authentication"),
     (cluster.OutcomeData, "etcd_alarm"),
-    (cluster.Maintained, "etcd_alarm"),
+    (cluster.Disarmed, "etcd_alarm"),
+    (cluster.Maintained, "etcd_defrag"),
+    (cluster.Defragmented, "etcd_alarm.defragmented"),
+    (cluster.Defragmented, "etcd_defrag.defragmented"),
     (certificates.Ca, "etcd_ca_info"),
     (certificates.CertificatePlanData, "etcd_certificate_plan"),
     (certificates.HostCertificatesData, "etcd_certificate_plan.hosts"),
