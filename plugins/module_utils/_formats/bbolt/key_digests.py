@@ -40,17 +40,17 @@ def key_digests(read_at: ReadAt, compacted: int, revisions: t.Iterable[int]) -> 
 
     Raises InvalidDatabase, DamagedPage and DatabaseKeepsChanging.
     """
-    meta = _read_between_commits(read_at, lambda database: dict(database.items(b"meta")))
+    meta = read_between_commits(read_at, lambda database: dict(database.items(b"meta")))
     own_compaction = _main_revision(meta.get(b"finishedCompactRev", b""))
     # A compaction at `compacted` would keep only the newest of each key's records up to that revision.
     newest_by_key = {
-        _key_hash(record): revision_key for revision_key, record in _records(read_at, own_compaction, compacted)
+        _key_hash(record): revision_key for revision_key, record in read_records(read_at, own_compaction, compacted)
     }
     digest = hashlib.sha256()
     digests = {}
     start = 0
     for revision in sorted(revisions):
-        for revision_key, record in _records(read_at, start, revision):
+        for revision_key, record in read_records(read_at, start, revision):
             is_deletion = len(revision_key) == _TOMBSTONE_SIZE
             is_outdated = is_deletion or (newest_by_key and newest_by_key.get(_key_hash(record), b"") > revision_key)
             if not (is_outdated and _main_revision(revision_key) <= compacted):
@@ -73,11 +73,11 @@ def _key_hash(record: bytes) -> int:
     return hash(record[start : start + size])
 
 
-def _records(read_at: ReadAt, start: int, last: int) -> t.Iterator[Record]:
+def read_records(read_at: ReadAt, start: int, last: int) -> t.Iterator[Record]:
     """Yields the revision key and the KeyValue message of each write after the revision `start`, up to `last`."""
     after, end = (revision.to_bytes(_MAIN_REVISION_SIZE, "big") + b"\xff" for revision in (start, last))
     while after < end:
-        part = _read_between_commits(read_at, functools.partial(_Keys.part, after=after))
+        part = read_between_commits(read_at, functools.partial(_Keys.part, after=after))
         if not part:
             return
         for revision_key, record in part:
@@ -87,7 +87,7 @@ def _records(read_at: ReadAt, start: int, last: int) -> t.Iterator[Record]:
         after, _record = part[-1]
 
 
-def _read_between_commits(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
+def read_between_commits(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
     """Calls `read` on the database until etcd commits nothing meanwhile, and returns its result.
 
     A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit). Raises

@@ -1,0 +1,100 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads checkpoints and key versions from a database, which etcd may be writing. The cost does not grow with its size.
+
+Increments store these digests, so they must stay the same.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import itertools
+import typing as t
+import zlib
+
+from ..._core.backup.checkpoints import DELETED, VERSION, Changes, Checkpoint
+from ..._core.state.versions import minor_of
+from ..._formats.bbolt.database import InvalidDatabase
+from ..._formats.bbolt.database_content import DatabaseContent, read_content
+from ..._formats.bbolt.database_pages import Database
+from ..._formats.bbolt.key_digests import DatabaseKeepsChanging, read_between_commits, read_records
+from ..._formats.wire_format import decode, read_varint
+from .database_file import open_database
+
+Items = t.List[t.Tuple[bytes, bytes]]
+
+_UNREADABLE = (OSError, ValueError, InvalidDatabase, DatabaseKeepsChanging)
+_BUCKETS = (b"lease", b"authUsers", b"authRoles")
+# The buckets must be read between two commits of etcd.
+_MAX_ITEMS = 10_000
+_TOMBSTONE_SIZE = 18
+
+
+def read_checkpoint(path: str) -> Checkpoint | None:
+    """Returns the state of a database file as of one transaction, or None if it is unreadable."""
+    try:
+        with open_database(path) as (read_at, _size, _in_use):
+            content, (leases, users, roles) = read_between_commits(
+                read_at, lambda database: (read_content(read_at), _small_buckets(database))
+            )
+        auth = _auth_digest(content, users, roles)
+    except _UNREADABLE:
+        return None
+    if not (content.consistent_index and content.revision):
+        return None
+    return Checkpoint(
+        index=content.consistent_index,
+        term=content.term or 0,
+        revision=content.revision,
+        compacted=content.compacted_revision or 0,
+        leases=_lease_digest(content, leases),
+        auth=auth,
+    )
+
+
+def read_changes(path: str, since: int, checkpoint: Checkpoint) -> Changes | None:
+    """Returns the versions in a database file between the revision `since` and a checkpoint; None if unreadable."""
+    versions = bytearray()
+    try:
+        with open_database(path) as (read_at, _size, _in_use):
+            for revision_key, record in read_records(read_at, since, checkpoint.revision):
+                size, start = read_varint(record, 1)
+                versions += VERSION.pack(
+                    int.from_bytes(revision_key[:8], "big"),
+                    key_digest(record[start : start + size]),
+                    DELETED if len(revision_key) == _TOMBSTONE_SIZE else zlib.crc32(record) or 1,
+                )
+            # etcd may have started a compaction meanwhile.
+            compacted = read_between_commits(read_at, lambda _database: read_content(read_at)).compacted_revision
+    except _UNREADABLE:
+        return None
+    return Changes(since, checkpoint._replace(compacted=compacted or 0), bytes(versions))
+
+
+def key_digest(key: bytes) -> int:
+    return int.from_bytes(hashlib.sha256(key).digest()[:8], "big")
+
+
+def _small_buckets(database: Database) -> list[Items]:
+    return [list(itertools.islice(database.items(name), _MAX_ITEMS)) for name in _BUCKETS]
+
+
+def _lease_digest(content: DatabaseContent, leases: Items) -> str:
+    """Returns a digest of the first lease IDs. The TTLs depend on the member's election timeout."""
+    # etcd 3.4 does not store the Raft index with a new lease.
+    if (minor_of(content.cluster_version or "") or (0, 0)) < (3, 5):
+        return ""
+    return _digest(lease_id for lease_id, _record in leases)
+
+
+def _auth_digest(content: DatabaseContent, users: Items, roles: Items) -> str:
+    """Returns a digest of the first users and roles. It omits the passwords, which etcd 3.4 salts on each member."""
+    parts = [b"%d" % bool(content.auth_enabled), *(record for _name, record in roles)]
+    for name, record in users:
+        parts.append(b"\0".join([name, *decode("User", record).get("roles", ())]))
+    return _digest(parts)
+
+
+def _digest(parts: t.Iterable[bytes]) -> str:
+    return hashlib.sha256(b"".join(b"%d %b" % (len(part), part) for part in parts)).hexdigest()
