@@ -238,7 +238,9 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "header": Field(100, BYTES),
         "authenticate": Field(1012, BYTES),
         "auth_status": Field(1013, BYTES),
+        "user_add": Field(1100, "LoggedPassword"),
         "user_get": Field(1102, BYTES),
+        "user_change_password": Field(1103, "LoggedPassword"),
         "user_list": Field(1106, BYTES),
         "role_list": Field(1107, BYTES),
         "role_get": Field(1202, BYTES),
@@ -246,6 +248,7 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "cluster_member_attr_set": Field(1301, "ClusterMemberAttrSetRequest"),
         "downgrade_info_set": Field(1302, BYTES),
     },
+    "LoggedPassword": {"password": Field(2, BYTES)},
     "LoggedTxn": {"success": Field(2, "LoggedOp", repeated=True), "failure": Field(3, "LoggedOp", repeated=True)},
     "LoggedOp": {"put": Field(2, BYTES), "delete_range": Field(3, BYTES), "txn": Field(4, BYTES)},
     # The key of any request, without the value of a put.

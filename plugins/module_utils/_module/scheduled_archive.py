@@ -9,6 +9,7 @@ It uses the settings of the backup job, so the two never have different recipien
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import time
 import typing as t
@@ -20,9 +21,11 @@ from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.refusals.refusal import FORMAT_TOO_NEW
 from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
+from .._formats.raft.committed import is_write
 from .._formats.raft.continuation import MissingEntries
-from .._operations.archive.capture import Commit, capture, query_commit
+from .._operations.archive.capture import Commit, Member, capture, query_commit
 from .._operations.archive.directory import backup_file, lock_directory, remove_orphans
+from .._operations.archive.passwords import WithheldPassword, is_public_write, remove_with_passwords
 from .._operations.archive.state import State, read_state, write_state
 from .._operations.archive.store import Store
 from .._operations.archive.upload import Destination, upload
@@ -53,6 +56,7 @@ class Archive(Job):
         # Read first, so that the commit is not older than the backup.
         backup = self._backup_status()
         self.commit = self._query_commit()
+        self._withhold_pending_passwords()
         try:
             self._save_writes(backup)
         except (JobError, Refused, OSError) as error:
@@ -125,6 +129,14 @@ class Archive(Job):
             raise JobError(f"The member is not in the cluster {commit.cluster_id}. Run quorum.etcd.status.")
         return commit
 
+    def _withhold_pending_passwords(self) -> None:
+        """Deletes the pending increments with passwords, which other settings or an earlier release have saved."""
+        state = self.state
+        if not (state and self.destination.is_unencrypted):
+            return
+        if state.destination != self.destination.digest or not state.etcd_version:
+            remove_with_passwords(self.store.path(name) for name in state.pending if parse_name(name))
+
     def _save_writes(self, backup: Settings | None) -> None:
         """Archives the WAL's new writes. If entries are missing, takes a new backup and continues from there."""
         try:
@@ -148,16 +160,31 @@ class Archive(Job):
     def _is_of_other_member(self, state: State) -> bool:
         return (state.cluster_id, state.member_id) != (self.cluster_id, self.member_id)
 
-    def _capture_writes(self, state: State) -> State:
+    def _require_same_version(self, state: State) -> State:
+        """Returns the state with the member's etcd version. Raises MissingEntries if that has changed.
+
+        Another version may accept or reject other requests, so no single binary could replay such a series.
+        """
+        if self.commit is None:
+            return state
+        if state.etcd_version not in ("", self.commit.version):
+            raise MissingEntries(f"etcd has changed from {state.etcd_version} to {self.commit.version}")
+        return state._replace(etcd_version=self.commit.version)
+
+    def _capture_writes(self, state: State, backed_up: int = 0) -> State:
         """Saves the writes that the WAL has after the position in `state`, and returns the new state.
 
-        Raises MissingEntries if the WAL does not continue from there, and JobError if it cannot be read.
+        The state's backup was taken after the entry `backed_up`. Raises MissingEntries if the WAL does not continue
+        from there, and JobError if it cannot be read.
         """
         if self._is_of_other_member(state):
             raise MissingEntries("the member was replaced, or the cluster was restored")
         wal_dir = wal_directory(self.settings["data_dir"], self.settings["wal_dir"])
+        member = Member(wal_dir, database_path(self.settings["data_dir"]), is_write)
+        if self.destination.is_unencrypted:
+            member = member._replace(is_archived=functools.partial(is_public_write, backed_up=backed_up))
         with self._directory_lock():
-            state, error = capture(state, wal_dir, self.store, self.commit)
+            state, error = capture(self._require_same_version(state), member, self.store, self.commit)
         self._save_state(state)
         if isinstance(error, MissingEntries):
             raise error
@@ -201,26 +228,30 @@ class Archive(Job):
         """Takes a new backup, and archives the writes that follow it. Pending uploads are kept."""
         from .._operations.archive.series import start_series
 
-        backup = self._take_backup()
+        commit = self.commit
+        if commit is None:
+            raise JobError(self.result["skipped"])
+        backup = self._take_backup(commit.version)
         pending = self.state.pending if self.state else ()
-        state = self._save_state(start_series(backup, self.member_id, pending, self.destination.digest))
+        state = start_series(backup, self.member_id, pending, self.destination.digest)
+        state = self._save_state(state._replace(etcd_version=commit.version))
         self.commit = self._query_commit()
         try:
-            self._capture_writes(state)
+            self._capture_writes(state, backed_up=commit.applied)
+        except WithheldPassword as gap:
+            raise JobError(f"The archive needs another backup: {gap}. The next run takes it.") from gap
         except MissingEntries as gap:
             raise JobError(f"The WAL does not continue the new backup either: {gap}. Raise max-wals.") from gap
 
-    def _take_backup(self) -> Settings:
+    def _take_backup(self, etcd_version: str) -> Settings:
         """Runs the backup job to close a gap in the archive, and returns that job's status.
 
-        Raises JobError without quorum, if the previous attempt was too recent, or if the backup fails.
+        Raises JobError if the previous attempt was too recent, or if the backup fails.
         """
         from .scheduled_backup import Backup
 
-        if self.commit is None:
-            raise JobError(self.result["skipped"])
         attempts = self.previous.get("gap_backups", 0)
-        identity = f"{self.cluster_id}/{self.member_id}"
+        identity = f"{self.cluster_id}/{self.member_id}/{etcd_version}"
         if self.previous.get("gap_member") != identity or self._has_backup_since_attempt():
             attempts = 0
         seconds_until_due = seconds_between_backups(attempts) - abs(time.time() - self.previous.get("gap_backup_at", 0))
@@ -289,11 +320,17 @@ class Archive(Job):
     def _record_progress(self, state: State) -> None:
         """Adds `saved_until`, `uploaded_until` and `succeeded_at` to the job's result, unless the archive has a gap."""
         if state.cluster_id != self.previous.get("cluster_id") or not self.destination.command:
-            self.result.update(cluster_id=state.cluster_id, uploaded_until=None, uploaded_backup=None)
+            self.result.update(
+                cluster_id=state.cluster_id, uploaded_until=None, uploaded_backup=None, uploaded_version=None
+            )
         if self.result.get("gap", self.previous.get("gap")) or state.destination != self.destination.digest:
             return
         self.result["saved_until"] = int(state.saved_until)
         if self.destination.command and not state.pending:
-            self.result.update(uploaded_until=int(state.saved_until), uploaded_backup=state.base.name)
+            self.result.update(
+                uploaded_until=int(state.saved_until),
+                uploaded_backup=state.base.name,
+                uploaded_version=state.etcd_version,
+            )
         if not any(map(self.result.get, ("error", "offsite_error", "skipped"))):
             self.result["succeeded_at"] = int(time.time())

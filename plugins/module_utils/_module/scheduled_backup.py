@@ -86,13 +86,16 @@ class Backup(Job):
         directory = self.settings["directory"]
         self._allow_time_for(0)
         with job_connection(self.settings["connection"]) as connection, EndpointPool(connection) as pool:
-            size = max((status.db_size for status in observe(pool).statuses), default=0)
+            cluster = observe(pool)
+            size = max((status.db_size for status in cluster.statuses), default=0)
             self._allow_time_for(size)
             idle_timeout = self.settings["stall_timeout"] + size / SLOWEST_BYTES_PER_SECOND
             download = take_snapshot(pool, staging_path(directory), idle_timeout, check_mode=False)
         self.warnings += download.warnings
         self.result["damaged_members"] = list(download.damaged)
-        return store_snapshot(t.cast(Snapshot, download.snapshot), directory)
+        snapshot = store_snapshot(t.cast(Snapshot, download.snapshot), directory)
+        self.result["etcd_version"] = " and ".join(sorted(set(cluster.versions)))
+        return snapshot
 
     def _allow_time_for(self, size: int) -> None:
         """Sets the job's time limit for a database of `size` bytes."""

@@ -12,6 +12,8 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ..backup.checkpoints import Checkpoint
+
 # An off-site command may add a prefix.
 _NAME = re.compile(
     r"(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ(?:_\d+)?)\.([0-9a-f]{1,16})\.(\d{1,20})-(\d{1,20})\.increment(?:\.age)?\Z"
@@ -56,6 +58,9 @@ class Header(t.NamedTuple):
 
     `previous_digest` is the digest of the write before `first`, and empty after a gap. By the host's clock, no write of
     the increment was acknowledged before `not_before`, and all were committed by `not_after`.
+
+    `checkpoint` is what the member's database had, if known, normally at `last`. The increment then also has the key
+    versions from the revision `since` up to that checkpoint.
     """
 
     base: Base
@@ -68,6 +73,8 @@ class Header(t.NamedTuple):
     not_before: float
     not_after: float
     clock_stepped_back: bool
+    checkpoint: Checkpoint | None = None
+    since: int = 0
 
     @property
     def name(self) -> Name:

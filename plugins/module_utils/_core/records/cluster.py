@@ -19,6 +19,8 @@ class MemberData(MemberIdentity):
     client_urls: list[str]
     is_learner: bool
     healthy: bool
+    raft_applied_index: int | None
+    revision: int | None
 
 
 class MoveData(t.TypedDict):

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import hashlib
+import math
 import typing as t
 from collections import deque
 
@@ -34,6 +35,17 @@ def is_write(entry: Fields) -> bool:
     return True
 
 
+def is_key_write(entry: Fields) -> bool:
+    """Returns whether the entry can change nothing but keys."""
+    return not {"put", "delete_range", "txn"}.isdisjoint(data_request(entry) or ())
+
+
+def has_password(entry: Fields) -> bool:
+    """Returns whether the entry has a new password in clear text, as in etcd 3.4. Later versions log a hash."""
+    request = data_request(entry) or {}
+    return any(request.get(name, {}).get("password") for name in ("user_add", "user_change_password"))
+
+
 def entry_digest(entry: Fields) -> str:
     """Returns a digest of a Raft entry that is the same on all members.
 
@@ -47,14 +59,16 @@ class CommittedReader(Continuation):
     """A WAL reader that calls `visit` for each committed entry after `start`.
 
     It holds an entry back until it is committed, because a later term may overwrite it. `released` is the index of the
-    last visited entry. All later entries follow the record at `position`.
+    last visited entry. All later entries follow the record at `position`. No entry after `limit` is visited, and none
+    after one for which `visit` raises an exception.
     """
 
-    def __init__(self, start: int, visit: Visit) -> None:
+    def __init__(self, start: int, visit: Visit, limit: float = math.inf) -> None:
         super().__init__(start, 0, self._hold)
         self.released = start
         self.position: Position | None = None
         self._visit_committed = visit
+        self._limit = limit
         self._held: deque[tuple[Fields, Position]] = deque()
         self._segment = ""
 
@@ -71,9 +85,10 @@ class CommittedReader(Continuation):
 
     def release(self, committed: int) -> None:
         """Visits the held-back entries up to the index `committed`, which must be committed in this log."""
-        while self._held and self._held[0][0]["Index"] <= committed:
-            entry, position = self._held.popleft()
+        while self._held and self._held[0][0]["Index"] <= min(committed, self._limit):
+            entry, position = self._held[0]
             self._visit_committed(entry)
+            self._held.popleft()
             self.released = entry["Index"]
             self.position = position
 

@@ -12,6 +12,7 @@ import shutil
 import tarfile
 import typing as t
 
+from ..._core.backup.checkpoints import Changes, Checkpoint
 from ..._formats.wire_format import Fields
 from .increment_file import Increment
 
@@ -33,6 +34,16 @@ def increments_in(path: str) -> t.Iterator[Increment]:
             yield Increment(t.cast(t.IO[bytes], bundle.extractfile(member)), member.name)
 
 
+def archived_changes(path: str, last: Checkpoint) -> t.Iterator[Changes]:
+    """Yields the key versions of the increments in a bundle file, up to the increment with the checkpoint `last`."""
+    for increment in increments_in(path):
+        checkpoint = increment.header.checkpoint
+        if checkpoint:
+            yield Changes(increment.header.since, checkpoint, increment.versions())
+        if checkpoint == last:
+            return
+
+
 def archived_writes(path: str, start: int, last_index: int) -> t.Iterator[Fields]:
     """Yields the writes in a bundle file after the entry `start`, up to `last_index`.
 
@@ -40,6 +51,8 @@ def archived_writes(path: str, start: int, last_index: int) -> t.Iterator[Fields
     """
     reached = start
     for increment in increments_in(path):
+        if increment.header.last <= reached:
+            continue
         for entry in increment.entries():
             if entry["Index"] > last_index:
                 return

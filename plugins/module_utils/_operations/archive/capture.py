@@ -5,17 +5,20 @@
 
 from __future__ import annotations
 
+import math
 import time
 import typing as t
 
 from ..._client.errors import EtcdError
 from ..._core.archive.increments import Header
+from ..._core.backup.checkpoints import Changes, Checkpoint
 from ..._core.state.model import hex_id
-from ..._formats.raft.committed import CommittedReader, entry_digest, is_write
+from ..._formats.raft.committed import CommittedReader, entry_digest, is_key_write
 from ..._formats.raft.continuation import MissingEntries, Visit
 from ..._formats.raft.raft_log import Damaged
 from ..._formats.wire_format import Fields
 from ..cluster.endpoint_pool import EndpointPool
+from ..data.checkpoints import read_changes, read_checkpoint
 from ..data.raft_files import read_wal_from
 from .state import State
 from .store import NewIncrement, Store
@@ -29,13 +32,24 @@ _SMALLEST_STEP_SECONDS = 0.1
 class Commit(t.NamedTuple):
     """The progress of a cluster's Raft log, as a member with quorum has reported it.
 
-    Every write that was acknowledged before the Unix time `asked_at` has an index up to `applied`.
+    Every write that was acknowledged before the Unix time `asked_at` has an index up to `applied`. `revision` was read
+    after that entry was applied, and `version` is that of the member's etcd.
     """
 
     cluster_id: str
     term: int
     applied: int
     asked_at: float
+    revision: int = 0
+    version: str = ""
+
+
+class Member(t.NamedTuple):
+    """A member's WAL directory and database file, and a function that says whether to archive an entry."""
+
+    wal_dir: str
+    database: str
+    is_archived: t.Callable[[Fields], bool]
 
 
 class Captured(t.NamedTuple):
@@ -59,10 +73,13 @@ def query_commit(pool: EndpointPool) -> Commit:
         try:
             pool.at(url).member_list(linearizable=True)
             status = pool.at(url).status()
+            # A status has the revision from before its applied index.
+            revision = pool.at(url).status().revision
         except EtcdError as error:
             errors.append(error)
             continue
-        return Commit(hex_id(status.cluster_id), status.raft_term, status.raft_applied_index, asked_at)
+        cluster_id = hex_id(status.cluster_id)
+        return Commit(cluster_id, status.raft_term, status.raft_applied_index, asked_at, revision, status.version)
     raise errors[0]
 
 
@@ -72,43 +89,72 @@ def clock_offset() -> float:
     return max(time.time() - time.monotonic() for _sample in range(3))
 
 
-def capture(state: State, wal_dir: str, store: Store, commit: Commit | None) -> Captured:
+def capture(state: State, member: Member, store: Store, commit: Commit | None) -> Captured:
     """Saves the WAL's newly committed writes, if any, as an increment. Returns the archive's new state.
 
     Raises Refused and OSError.
     """
+    stored = _await_database(member.database, commit)
+    checkpoint = stored.extended(commit.applied, commit.revision) if stored and commit else stored
     with NewIncrement(store) as increment:
 
         def add_write(entry: Fields) -> None:
-            if is_write(entry):
-                increment.add(entry)
+            nonlocal checkpoint
+            if not member.is_archived(entry):
+                return
+            increment.add(entry)
+            if stored and checkpoint and stored.index < entry["Index"] <= checkpoint.index and not is_key_write(entry):
+                # The database may not have this write yet, and the revision does not show it.
+                checkpoint = checkpoint._replace(leases="", auth="")
 
-        state, error = _read_committed(state, wal_dir, commit, add_write)
+        state, error = _read_committed(state, member.wal_dir, commit, checkpoint, add_write)
         state = state._replace(clock_offset=max(state.clock_offset, clock_offset()))
         if increment.last_entry:
-            state = _store_increment(state, increment, increment.last_entry)
+            changes = None
+            if checkpoint and checkpoint.index > state.last_write:
+                changes = read_changes(member.database, state.revision, checkpoint)
+            state = _store_increment(state, increment, increment.last_entry, changes)
     if commit and state.read_index >= commit.applied and not error:
         state = state._replace(saved_until=commit.asked_at)
     return Captured(state, error)
 
 
-def _read_committed(state: State, wal_dir: str, commit: Commit | None, visit: Visit) -> Captured:
-    """Visits the newly committed WAL entries, and returns the archive's state after them.
-
-    Waits briefly for entries up to `commit` that the member has not logged yet.
-    """
-    term = commit.term if commit else 0
-    applied = commit.applied if commit else 0
+def _await_database(path: str, commit: Commit | None) -> Checkpoint | None:
+    """Returns the state of a member's database, after a brief wait for the keys up to `commit`. None if unreadable."""
     for attempt in range(_ATTEMPTS):
         if attempt:
             time.sleep(_PAUSE_SECONDS)
-        reader = CommittedReader(state.read_index, visit)
+        stored = read_checkpoint(path)
+        if not (stored and commit) or stored.index >= commit.applied or stored.revision == commit.revision:
+            break
+    return stored
+
+
+def _read_committed(
+    state: State, wal_dir: str, commit: Commit | None, checkpoint: Checkpoint | None, visit: Visit
+) -> Captured:
+    """Visits the newly committed WAL entries, and returns the archive's state after them.
+
+    Waits briefly for entries up to `commit` that the member has not logged yet. Leaves those after both `commit` and
+    the checkpoint to the next run, so that the whole increment can be verified.
+    """
+    term = commit.term if commit else 0
+    applied = commit.applied if commit else 0
+    limit = checkpoint.index if commit and checkpoint and checkpoint.index >= applied else math.inf
+    for attempt in range(_ATTEMPTS):
+        if attempt:
+            time.sleep(_PAUSE_SECONDS)
+        reader = CommittedReader(state.read_index, visit, limit)
         error = None
         try:
-            read_wal_from(wal_dir, state.position, reader)
+            try:
+                read_wal_from(wal_dir, state.position, reader)
+            finally:
+                reader.release_confirmed(term, applied)
+                if checkpoint:
+                    reader.release_confirmed(checkpoint.term, checkpoint.index)
         except Damaged as damage:
             error = damage
-        reader.release_confirmed(term, applied)
         if reader.released > state.read_index or not error:
             state = state._replace(read_index=reader.released, position=reader.position)
         if isinstance(error, MissingEntries) or (not error and state.read_index >= applied):
@@ -116,7 +162,7 @@ def _read_committed(state: State, wal_dir: str, commit: Commit | None, visit: Vi
     return Captured(state, error)
 
 
-def _store_increment(state: State, increment: NewIncrement, last_entry: Fields) -> State:
+def _store_increment(state: State, increment: NewIncrement, last_entry: Fields, changes: Changes | None) -> State:
     """Stores an increment with its header, and returns the archive's state with that file queued for upload."""
     # If the clock was set back, it is unknown whether the old or the new time was right, so the later one counts.
     step = max(0, state.clock_offset - clock_offset())
@@ -134,7 +180,15 @@ def _store_increment(state: State, increment: NewIncrement, last_entry: Fields) 
         # A reboot resets the monotonic clock, and so hides the size of a step.
         clock_stepped_back=step > _SMALLEST_STEP_SECONDS or now < state.saved_until,
     )
-    increment.store(header)
+    if changes:
+        checkpoint = changes.checkpoint
+        if header.last < checkpoint.index <= state.read_index:
+            # No write is in between.
+            checkpoint = checkpoint._replace(index=header.last)
+        increment.store(header._replace(checkpoint=checkpoint, since=changes.since), changes.versions)
+        state = state._replace(revision=checkpoint.revision)
+    else:
+        increment.store(header)
     return state._replace(
         last_write=header.last,
         last_digest=header.last_digest,

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads and writes an increment: a zip file with a JSON header and archived WAL entries."""
+"""Reads and writes an increment: a zip file with a JSON header, archived WAL entries and key versions."""
 
 from __future__ import annotations
 
@@ -12,12 +12,14 @@ import zipfile
 import zlib
 
 from ..._core.archive.increments import Base, Header
+from ..._core.backup.checkpoints import Checkpoint
 from ..._formats.raft.write_ahead_log import Torn, encode_frame, read_frames
 from ..._formats.wire_format import Fields, Malformed, decode, encode
 from ..host.stored_format import StoredFormat, field
 
 _HEADER = "increment.json"
 _ENTRIES = "entries"
+_VERSIONS = "versions"
 _CHUNK_BYTES = 1 << 20
 # zipfile raises all of these for a damaged directory or stream.
 _DAMAGE = (zipfile.BadZipFile, zlib.error, EOFError, KeyError, RuntimeError, ValueError, Torn, Malformed)
@@ -42,10 +44,13 @@ class IncrementWriter:
         self._checksum.update(frame)
         self._entries.write(frame)
 
-    def finish(self, header: Header) -> None:
-        """Completes the file with the header and the checksum of the entries."""
+    def finish(self, header: Header, versions: bytes) -> None:
+        """Completes the file with the header, the checksum of the entries, and the checkpoint's key versions."""
         self._entries.close()
         fields = {**header._asdict(), "base": header.base._asdict(), "sha256": self._checksum.hexdigest()}
+        if header.checkpoint:
+            fields["checkpoint"] = header.checkpoint._asdict()
+            self._zip.writestr(zipfile.ZipInfo(_VERSIONS), versions)
         self._zip.writestr(zipfile.ZipInfo(_HEADER), _FORMAT.encode(fields))
         self._zip.close()
 
@@ -67,7 +72,8 @@ class Increment:
         self.header, self._checksum = _FORMAT.decode(shown_name, content, _parse_header)
 
     def verify(self) -> None:
-        """Raises DamagedIncrement unless the entries match the checksum in the header."""
+        """Raises DamagedIncrement unless the entries and the key versions match their checksums."""
+        self.versions()
         checksum = hashlib.sha256()
         with _as_damage():
             for chunk in self._chunks():
@@ -80,6 +86,11 @@ class Increment:
         with _as_damage():
             for _position, record in read_frames(self._chunks()):
                 yield decode("Entry", record)
+
+    def versions(self) -> bytes:
+        """Returns the packed key versions up to the checkpoint, if there is one. Raises DamagedIncrement."""
+        with _as_damage():
+            return self._zip.read(_VERSIONS) if self.header.checkpoint else b""
 
     def _chunks(self) -> t.Iterator[bytes]:
         with self._zip.open(_ENTRIES) as entries:
@@ -110,7 +121,20 @@ def _parse_header(fields: t.Mapping[str, t.Any]) -> tuple[Header, str]:
         not_after=float(fields["not_after"]),
         clock_stepped_back=field(fields, "clock_stepped_back", bool),
     )
+    if fields.get("checkpoint"):
+        header = header._replace(checkpoint=_parse_checkpoint(fields["checkpoint"]), since=field(fields, "since", int))
     return header, field(fields, "sha256", str)
+
+
+def _parse_checkpoint(fields: t.Mapping[str, t.Any]) -> Checkpoint:
+    return Checkpoint(
+        index=field(fields, "index", int),
+        term=field(fields, "term", int),
+        revision=field(fields, "revision", int),
+        compacted=field(fields, "compacted", int),
+        leases=field(fields, "leases", str),
+        auth=field(fields, "auth", str),
+    )
 
 
 @contextlib.contextmanager

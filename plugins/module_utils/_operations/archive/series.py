@@ -46,6 +46,8 @@ def start_series(backup: BackupStatus, member_id: str, pending: tuple[str, ...],
         clock_offset=clock_offset(),
         pending=(*pending, *_failed_upload(backup)),
         destination=destination,
+        revision=backup["newest"]["revision"],
+        etcd_version=backup.get("etcd_version", ""),
     )
 
 
@@ -100,7 +102,7 @@ def _copy_increment(path: str, base: Base, store: Store) -> str:
             for entry in original.entries():
                 copy.add(entry)
             header = original.header._replace(base=base)
-            copy.store(header)
+            copy.store(header, original.versions())
     except DamagedIncrement as error:
         raise MissingEntries(f"{path} is unusable: {error}") from error
     return header.name.text

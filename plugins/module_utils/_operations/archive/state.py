@@ -41,6 +41,10 @@ class State(t.NamedTuple):
     # The names of the files to upload, in order, and a digest of the settings with which `base` is uploaded.
     pending: tuple[str, ...]
     destination: str
+    # The revision up to which the increments have the key versions.
+    revision: int = 0
+    # The etcd version that has applied the writes since `base`; empty if unknown.
+    etcd_version: str = ""
 
 
 def read_state(directory: str) -> State | None:
@@ -68,6 +72,8 @@ def _parse_state(fields: Fields) -> State:
         clock_offset=float(fields["clock_offset"]),
         pending=tuple(map(str, field(fields, "pending", list))),
         destination=field(fields, "destination", str),
+        revision=int(fields.get("revision", 0)),
+        etcd_version=str(fields.get("etcd_version", "")),
     )
 
 

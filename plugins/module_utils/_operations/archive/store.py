@@ -74,9 +74,9 @@ class NewIncrement(contextlib.ExitStack):
         self._writer.add(entry)
         self.last_entry = entry
 
-    def store(self, header: Header) -> None:
-        """Completes the temporary file with this header, and gives it its final name."""
-        self._writer.finish(header)
+    def store(self, header: Header, versions: bytes = b"") -> None:
+        """Completes the temporary file with this header and its key versions, and gives it its final name."""
+        self._writer.finish(header, versions)
         self._file.flush()
         rename(self._path, self._store.path(header.name.text))
 

@@ -32,6 +32,11 @@ class Destination(t.NamedTuple):
         return hashlib.sha256(json.dumps([self.command, self.recipients]).encode()).hexdigest()
 
     @property
+    def is_unencrypted(self) -> bool:
+        """Whether files leave the host without encryption."""
+        return bool(self.command) and not self.recipients
+
+    @property
     def copies_directory(self) -> bool:
         """Whether the command names no file, and so uploads all of them at once."""
         return bool(self.command) and not any("{path}" in word or "{name}" in word for word in self.command)
