@@ -40,6 +40,8 @@ def collect_bundle(step: Step) -> Bundle | None:
     archive = bundle["archive"]
     if archive["gap"]:
         step.warn(f"The archive has a gap after entry {archive['last_index']}: {archive['gap']}.")
+    if archive["fork"]:
+        step.warn(f"The archive has forked: {archive['fork']}.")
     return bundle
 
 

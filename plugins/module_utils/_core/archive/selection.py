@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import bisect
+import itertools
 import typing as t
 
 from .increments import Header, Name
@@ -29,6 +30,11 @@ class Selection:
         for name in sorted(names, key=lambda name: name.last):
             self._series.setdefault(name.series, []).append(name)
         self._ends = {series: [name.last for name in names] for series, names in self._series.items()}
+        # For each increment, the first entry that it or a later one of its series has.
+        self._starts = {
+            series: list(itertools.accumulate((name.first for name in reversed(names)), min))[::-1]
+            for series, names in self._series.items()
+        }
 
     def is_own(self, name: Name) -> bool:
         """Returns whether the increment was saved for the backup that is being restored."""
@@ -47,10 +53,20 @@ class Selection:
         candidates = []
         for series, names in self._series.items():
             position = bisect.bisect_right(self._ends[series], reached)
-            # A run that was killed leaves an increment that the next one overlaps.
-            candidates += [name for name in names[position : position + 2] if name.has_entry(reached + 1)]
+            # Increments overlap after a killed run, and after a fork.
+            end = bisect.bisect_right(self._starts[series], reached + 1)
+            candidates += [name for name in names[position:end] if name.has_entry(reached + 1)]
         # The shortest increment has the most exact times.
         return sorted(candidates, key=lambda name: (name.last, name))
+
+    def repeated(self, start: int) -> t.Iterator[tuple[Name, Name]]:
+        """Yields pairs of a member's increments with the same first entry, up to `start`, the shorter one first."""
+        for (_backup, member_id), names in self._series.items():
+            shortest: dict[int, Name] = {}
+            for name in names:
+                is_earlier = name.first <= start and member_id in self._wanted.member_ids
+                if is_earlier and shortest.setdefault(name.first, name) != name:
+                    yield shortest[name.first], name
 
     def preceding(self, name: Name, count: int) -> list[Name]:
         """Returns up to `count` increments: the named one and those before it in its series, the latest first."""

@@ -53,6 +53,13 @@ def gap_refusal(archive: ArchiveData, reachable: int) -> Refusal:
     `reachable` is the last entry that the increments or a member's WAL can provide.
     """
     steps = ["Copy the increments again, or add those of another host."]
+    if archive["is_ambiguous"]:
+        # Any index or backup that could be named here may be of the abandoned history.
+        steps.append(
+            "Then move the increments of the abandoned history out of the directory, and restore the backup after "
+            "which the others are named."
+        )
+        return Refusal(codes.WAL_INCOMPLETE, archive["gap"], " ".join(steps))
     if archive["later_backup"]:
         steps.append(f"For the latest state, restore the backup {archive['later_backup']} instead.")
     steps.append(f"To lose the later writes, use -e {_UNTIL}={reachable}.")
@@ -69,6 +76,8 @@ def archive_sentences(until: str, archive: ArchiveData) -> t.Iterator[str]:
         )
     else:
         yield "No increment follows this backup."
+    if archive["fork"]:
+        yield f"The archive has forked: {archive['fork']}."
     time = target_time(until)
     moment = archive["moment"]
     if time is None or moment is None:

@@ -112,6 +112,8 @@ class LogData(t.TypedDict):
     last_index: int
     commit: int
     in_use: bool
+    # The fields of the database's Checkpoint, if it is readable.
+    checkpoint: dict[str, t.Any] | None
 
 
 class MomentData(t.TypedDict):
@@ -147,6 +149,10 @@ class ArchiveData(t.TypedDict):
     gap: str
     known_index: int
     later_backup: str
+    # Whether the gap is a fork after which the increments may be of an abandoned history.
+    is_ambiguous: bool
+    # A description of both histories, if the increments have forked and show which one the cluster has continued.
+    fork: str
 
 
 class Bundle(t.TypedDict):
@@ -197,6 +203,8 @@ class ReplayData(t.TypedDict):
     host: str
     origin: ReplayOrigin
     last_index: int
+    # Whether and how far the result was compared with the original cluster, as a sentence. Empty for a resumed restore.
+    verification: str
 
 
 class SourceData(t.TypedDict):

@@ -1,0 +1,87 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Opens and verifies the increments (files of archived WAL entries) below a directory."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import typing as t
+
+from ..._core.archive.increments import Header, Name
+from ..backup.age import is_encrypted
+from ..backup.encrypted import Identity, decrypt
+from ..cluster.exceptions import Refused
+from .directory import find_increments
+from .increment_file import DamagedIncrement, Increment
+
+_ENCRYPTED_ON_HOST = "only the controller can decrypt it, so copy the backup and its increments there"
+
+
+class Unusable(Exception):
+    """An increment cannot be used. The message names the file and its problem."""
+
+
+class FoundIncrements:
+    """The increments below a directory. `paths` has the copies of each, and `warnings` the unreadable directories.
+
+    `identity` decrypts increments into a file beside `scratch`, and is None on a host.
+    """
+
+    def __init__(self, directory: str, scratch: str, identity: Identity | None) -> None:
+        self.warnings: list[str] = []
+        self.paths: dict[Name, list[str]] = {}
+        self._scratch = scratch
+        self._identity = identity
+        for name, path in sorted(
+            find_increments(directory, unreadable=self.warnings), key=lambda found: len(found.path)
+        ):
+            self.paths.setdefault(name, []).append(path)
+
+    def header(self, name: Name) -> Header | None:
+        """Returns the header of an increment, or None if it has no intact copy."""
+        with contextlib.suppress(Unusable), self.open(name) as (increment, _file):
+            return increment.header
+        return None
+
+    @contextlib.contextmanager
+    def open(self, name: Name, only_path: str = "") -> t.Iterator[tuple[Increment, t.IO[bytes]]]:
+        """Yields the first intact copy of an increment, or that at `only_path`, and its open file. Raises Unusable."""
+        problems = []
+        for path in [only_path] if only_path else self.paths[name]:
+            with contextlib.ExitStack() as stack:
+                try:
+                    file = stack.enter_context(self._open_plain(path))
+                    increment = _read_verified(file, path, name)
+                except (DamagedIncrement, OSError) as error:
+                    problems.append(f"{path} is unusable: {error}")
+                except Refused as refused:
+                    problems.append(refused.refusal.message)
+                else:
+                    yield increment, file
+                    return
+        raise Unusable(problems[0])
+
+    def _open_plain(self, path: str) -> t.IO[bytes]:
+        """Opens an increment's file or, if that is encrypted, a decrypted copy that is already unlinked."""
+        if not is_encrypted(path):
+            return open(path, "rb")
+        if self._identity is None:
+            raise DamagedIncrement(_ENCRYPTED_ON_HOST)
+        plain = f"{self._scratch}.decrypted"
+        try:
+            decrypt(path, plain, self._identity)
+            return open(plain, "rb")
+        finally:
+            with contextlib.suppress(FileNotFoundError):
+                os.unlink(plain)
+
+
+def _read_verified(file: t.IO[bytes], path: str, name: Name) -> Increment:
+    """Returns the increment in an open file. Raises DamagedIncrement unless it is intact and has this name."""
+    increment = Increment(file, path)
+    if increment.header.name != name:
+        raise DamagedIncrement(f"it has the content of {increment.header.name.text}")
+    increment.verify()
+    return increment
