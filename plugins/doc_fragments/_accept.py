@@ -41,6 +41,7 @@ options:
       - quota_unknown
       - raft_files_unread
       - remove_unhealthy_first
+      - replay_differs
       - root_password_lost
       - root_password_unknown
       - survivor_behind

@@ -24,7 +24,7 @@ options:
       - V(received) verifies the bundle O(src).
       - V(compared) compares a WAL with a backup.
       - V(searched) also finds the later deletions.
-      - V(applied) applies one to a copy of the backup.
+      - V(applied) applies one to a copy of the backup, and compares the result with the original cluster.
     type: str
     choices: [described, collected, received, compared, searched, applied]
     default: described
@@ -96,6 +96,17 @@ options:
     type: bool
     default: false
     version_added: 0.5.0
+  checkpoints:
+    description: The state of each host's database, as in RV(logs), with which the replay is compared.
+    type: dict
+    default: {}
+    version_added: 0.7.0
+  accept:
+    description: The refusal codes to override.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.7.0
   keep_staged:
     description: Whether the action plugin keeps the result on the host, and returns its path.
     type: bool
@@ -135,7 +146,7 @@ history:
   type: dict
   returned: when O(state=searched)
 logs:
-  description: The IDs, the last entry and the commit index of each WAL.
+  description: The IDs, the last entry and the commit index of each WAL, and the state of its database.
   type: list
   elements: dict
   returned: when O(state=described)
@@ -143,6 +154,10 @@ staged:
   description: The temporary file with the result.
   type: str
   returned: when O(keep_staged=true)
+verified_index:
+  description: The last entry after which the result was equal to the original cluster.
+  type: int
+  returned: when O(state=applied)
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_replay

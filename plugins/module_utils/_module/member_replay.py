@@ -12,6 +12,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from .._core.archive.selection import Wanted
+from .._core.backup.checkpoints import Checkpoint
 from .._formats.bbolt.key_history import HistorySample
 from .._operations.archive import collect
 from .._operations.backup.staging import copy_privately, make_room, remove_abandoned
@@ -52,6 +53,8 @@ def main() -> None:
             "program": {"type": "path"},
             "image": {"type": "str"},
             "only_keys": {"type": "bool", "default": False},
+            "checkpoints": {"type": "dict", "default": {}},
+            "accept": {"type": "list", "elements": "str", "default": []},
             "src": {"type": "path"},
             "keep_staged": {"type": "bool", "default": False},
             "staging": {"type": "path"},
@@ -151,4 +154,6 @@ def _replay_onto_backup(module: AnsibleModule, source: Source) -> Result:
         program = params["program"]
         if params["image"]:
             program = stack.enter_context(temporary_binary(runner_of(module), params["image"], params["data_dir"]))
-        return {"warnings": replay_backup(staging, Request(source, params["last_index"], program, params["only_keys"]))}
+        members = {host: Checkpoint(**fields) for host, fields in params["checkpoints"].items()}
+        request = Request(source, params["last_index"], program, params["only_keys"], members, params["accept"])
+        return replay_backup(staging, request)._asdict()

@@ -67,7 +67,7 @@ def apply(step: Step) -> Result:
     listing = deletions.deletions_text(run, later_writes)
     if run.options["restore_until"] and replay.has_binary(run, choice):
         return _replay_wal(step, choice, listing)
-    return {**backup, "notes": replay.plan_text(run, choice, used_wal, is_applied=False) + listing}
+    return {**backup, "notes": replay.plan_text(run, choice, used_wal, verification="") + listing}
 
 
 def _result_of_earlier_restore(step: Step) -> Result | None:
@@ -95,20 +95,23 @@ def _find_replayed_snapshot(step: Step, sha256: str, cluster_id: str) -> Result:
         file: HostFile = {"host": host, "path": path, "is_temporary": False}
         description = restore_source.describe_on_host(step, file, step.run.snapshot["snapshot"]["path"], required=False)
         if description and description["snapshot"]["sha256"] == sha256:
-            return _replay_result(step.run, description, notes="")
+            return _replay_result(step.run, description, notes="", verification="")
     return step.refuse(earlier_restores.lost_result_refusal(cluster_id))
 
 
 def _replay_wal(step: Step, choice: Choice, listing: str) -> Result:
     """Replays a WAL on a copy of the backup, and describes the new snapshot. `listing` is appended to its notes."""
     run = step.run
-    used_wal, file = wal.replay(step, choice)
+    used_wal, file, verified_index = wal.replay(step, choice)
     description = restore_source.describe_on_host(step, file, run.snapshot["snapshot"]["path"])
     step.require(earlier_restores.check_unrecorded(run, used_wal, description["snapshot"]["revision"], BUMP))
-    return _replay_result(run, description, replay.plan_text(run, choice, used_wal, is_applied=True) + listing)
+    verification = replay.verification_text(run, choice.last_index, verified_index)
+    return _replay_result(
+        run, description, replay.plan_text(run, choice, used_wal, verification) + listing, verification
+    )
 
 
-def _replay_result(run: Run, replayed: Result, notes: str) -> Result:
+def _replay_result(run: Run, replayed: Result, notes: str, verification: str) -> Result:
     """Returns the step's result for a replayed snapshot, which keeps the time and the cluster ID of the backup."""
     backup = run.snapshot["snapshot"]
     taken_at = backup["taken_at"] or run.snapshot_contents["modified"]
@@ -116,6 +119,7 @@ def _replay_result(run: Run, replayed: Result, notes: str) -> Result:
         "host": replayed["on_host"]["host"],
         "origin": replay.replay_origin(run),
         "last_index": replayed["raft_index"],
+        "verification": verification,
     }
     return {
         **replayed,

@@ -45,6 +45,7 @@ def plan(step: Step) -> Result:
     choice = replay.choose_source(run, bundle)
     source = run.snapshot_contents["on_host"]
     last_index = None
+    verification = ""
     later_writes = None
     # A replay compares the histories itself.
     if run.check_mode or not run.options["restore_until"]:
@@ -55,22 +56,24 @@ def plan(step: Step) -> Result:
             step.refuse(choice)
         if bundle:
             step.show(replay.archive_text(run, choice))
-        _used_wal, source = wal.replay(step, choice)
+        _used_wal, source, verified_index = wal.replay(step, choice)
         last_index = choice.last_index
+        verification = replay.verification_text(run, last_index, verified_index)
     has_other_history = isinstance(later_writes, wal.Unusable) and later_writes.has_other_history
     if bundle and not has_other_history:
         has_other_history = wal.has_other_history(step)
     planned, owned = _plan_writes(step, source, has_other_history)
     if later_writes is None and any(map(collector.needs_collectors, owned)):
         later_writes = _search_later_writes(step, choice)
-    text = key_restore.plan_text(run, last_index, planned["outcomes"])
+    text = key_restore.plan_text(run, last_index, verification, planned["outcomes"])
     _check_garbage_collector(step, owned, later_writes, text)
     if has_writes(planned["outcomes"]):
         step.add_plan(text)
     else:
         step.show(text)
     takes_backup = key_restore.takes_backup(run, planned["outcomes"])
-    return {**planned, **protections.review(step, takes_backup), "takes_backup": takes_backup, "text": text}
+    planned.update(takes_backup=takes_backup, text=text, verification=verification)
+    return {**planned, **protections.review(step, takes_backup)}
 
 
 def _search_later_writes(step: Step, choice: Choice | Refusal) -> SearchData | wal.Unusable:

@@ -15,10 +15,11 @@ import typing as t
 from ...module_utils._core.backup import point_in_time
 from ...module_utils._core.backup.point_in_time import END, Candidate, Choice
 from ...module_utils._core.output.report import refusal_result
+from ...module_utils._core.records.cluster import MemberData
 from ...module_utils._core.records.keys import SearchData
 from ...module_utils._core.records.snapshots import HostFile
-from ...module_utils._core.refusals.refusal import WAL_MISMATCH, Refusal
-from ...module_utils._core.role.data.replay import choose_logs, preferring_archive
+from ...module_utils._core.refusals.refusal import REPLAY_DIFFERS, WAL_MISMATCH, Refusal
+from ...module_utils._core.role.data.replay import choose_logs, member_checkpoints, needs_status, preferring_archive
 from ...module_utils._core.role.run.host_prerequisites import missing_binary
 from ...module_utils._formats.bbolt.key_history import HistorySample
 from ...module_utils._operations.keys.outline import outline_of, save_outline
@@ -35,6 +36,14 @@ class Unusable(t.NamedTuple):
     result: Result
     cause: str
     has_other_history: bool = False
+
+
+class Replayed(t.NamedTuple):
+    """The WAL that was replayed, the resulting snapshot on its host, and the last entry that was verified."""
+
+    used: Candidate
+    file: HostFile
+    verified_index: int
 
 
 def unusable(refusal: Refusal, has_other_history: bool = False) -> Unusable:
@@ -60,16 +69,19 @@ def has_other_history(step: Step) -> bool:
     return isinstance(used, Unusable) and used.has_other_history
 
 
-def replay(step: Step, choice: Choice) -> tuple[Candidate, HostFile]:
-    """Replays the first usable WAL on a copy of the backup. Ends the step if no WAL is usable.
-
-    Returns that WAL and the new snapshot, which stays on the WAL's host.
-    """
-    used = _first_usable(step, preferring_archive(choice), _replay_candidate)
+def replay(step: Step, choice: Choice) -> Replayed:
+    """Replays the first usable WAL on a copy of the backup. Ends the step if none is usable, or the result differs."""
+    choice = preferring_archive(choice)
+    members = []
+    if needs_status(choice):
+        members = step.probe(step.etcd("etcd_cluster_info", expires_within_days=0)._replace(required=False)).get(
+            "members", []
+        )
+    used = _first_usable(step, choice, functools.partial(_replay_candidate, choice=choice, members=members))
     if isinstance(used, Unusable):
         raise End(used.result)
     candidate, result = used
-    return candidate, snapshot_files.track_staged_file(step, candidate.host, result)
+    return Replayed(candidate, snapshot_files.track_staged_file(step, candidate.host, result), result["verified_index"])
 
 
 def _first_usable(
@@ -127,7 +139,9 @@ def _search_candidate(step: Step, candidate: Candidate, args: Result, state: str
     return result
 
 
-def _replay_candidate(step: Step, candidate: Candidate, args: Result) -> Result:
+def _replay_candidate(
+    step: Step, candidate: Candidate, args: Result, choice: Choice, members: list[MemberData]
+) -> Result:
     """Replays one WAL with the etcd binary or image of its host. Returns the result, which may be a failure."""
     run = step.run.of(candidate.host)
     if run.observed["version"]:
@@ -138,7 +152,12 @@ def _replay_candidate(step: Step, candidate: Candidate, args: Result) -> Result:
         return _failed_result(missing_binary(run))
     sha256 = run.snapshot["snapshot"]["sha256"]
     args.update(state="applied", sha256=sha256, only_keys=run.operation.copies_keys, keep_staged=True)
-    return step.call(Call("member_replay", args, required=False, host=candidate.host))
+    args.update(checkpoints=member_checkpoints(choice, candidate, members), accept=run.options["accept"])
+    result = step.call(Call("member_replay", args, required=False, host=candidate.host))
+    if result.get("refusal", {}).get("code") == REPLAY_DIFFERS:
+        # Another member may agree with the replay, but this one has acknowledged writes too.
+        raise End(result)
+    return result
 
 
 def _failed_result(refusal: Refusal) -> Result:

@@ -30,6 +30,7 @@ NO_LOG: LogData = {
     "last_index": 0,
     "commit": 0,
     "in_use": False,
+    "checkpoint": None,
 }
 
 
@@ -194,6 +195,29 @@ def other_history(directory: str, difference: str) -> Refusal:
         f"the WAL in {directory} does not continue the backup, as happens if a cluster is created again with the same "
         f"IDs: {difference}",
         f"Set etcd_cluster_restore_from to a backup that was taken since then. {_WITHOUT_REPLAY}",
+    )
+
+
+def replay_differs(difference: str, verified_index: int, accept: t.Sequence[str]) -> Refusal:
+    """Returns the refusal for a replay whose result the original cluster never had."""
+    accepted = ",".join([*accept, codes.REPLAY_DIFFERS])
+    return Refusal(
+        codes.REPLAY_DIFFERS,
+        f"the replay differs from the original cluster after entry {verified_index}, the last that is verified. "
+        f"{difference}",
+        "Restore a later backup if there is one, or replay with the etcd version that the cluster ran at the time. "
+        f"To lose the later writes, use -e etcd_cluster_restore_until={verified_index}. "
+        f"To restore the differing result, add -e etcd_cluster_accept={accepted}.",
+    )
+
+
+def compaction_differs(before: tuple[int, int], after: tuple[int, int]) -> Refusal:
+    """Returns the refusal for a compaction that has changed the revision or the key count of a replayed database."""
+    return Refusal(
+        codes.REPLAY_DIFFERS,
+        f"etcd has changed the replayed database from revision {before[0]} with {before[1]} keys to revision "
+        f"{after[0]} with {after[1]} keys during its compaction",
+        f"Set etcd_cluster_restore_until to an earlier entry, or use another etcd version. {_WITHOUT_REPLAY}",
     )
 
 

@@ -90,6 +90,8 @@ class KeyPlan(t.TypedDict):
     outcomes: Outcomes
     file: HostFile
     takes_backup: bool
+    # How far a replay was compared with the original cluster, as a sentence. Empty without a replay.
+    verification: str
     # The holder of kube-controller-manager's lease in the source, by the `--etcd-prefix` in hexadecimal.
     managers: dict[str, str]
 

@@ -12,7 +12,9 @@ import typing as t
 
 from ..._core.records.snapshots import LogData
 from ..._core.state.model import hex_id
+from ..data.checkpoints import read_checkpoint
 from ..data.data_dir import KEPT_INFIX, has_wal, real_directories, set_aside_directories
+from ..data.database_file import database_path
 from ..data.offline import read_data_directory
 
 
@@ -41,6 +43,8 @@ def _describe_log(data_dir: str, wal_dir: str, suffix: str) -> LogData | None:
     with open_member_data(data_dir, wal_dir, suffix) as paths:
         if not has_wal(paths.wal_dir):
             return None
+        # Read first, so that the WAL has its entry.
+        checkpoint = read_checkpoint(database_path(paths.data_dir))
         directory = read_data_directory(*paths)
     # A membership change may be uncommitted, so a majority of neither list is certain to be a quorum.
     members = directory.members if directory.members == directory.members_at_last_index else None
@@ -54,6 +58,7 @@ def _describe_log(data_dir: str, wal_dir: str, suffix: str) -> LogData | None:
         "last_index": directory.last_index or 0,
         "commit": directory.known_commit or 0,
         "in_use": directory.in_use,
+        "checkpoint": checkpoint._asdict() if checkpoint else None,
     }
 
 

@@ -59,9 +59,9 @@ def takes_backup(run: Run, outcomes: Outcomes) -> bool:
     return keys.OVERWRITE in outcomes and run.options["backup_before_change"]
 
 
-def plan_text(run: Run, last_index: int | None, outcomes: Outcomes) -> str:
+def plan_text(run: Run, last_index: int | None, verification: str, outcomes: Outcomes) -> str:
     """Returns the plan of a key restore. `last_index` is the last replayed WAL entry, or None without a replay."""
-    state = f"replayed to entry {last_index}"
+    state = f"replayed to entry {last_index}. {verification}"
     if last_index is None:
         state = f"as of {run.snapshot_contents['time']}, without later puts (etcd_cluster_restore_until is not set)"
     lines = wrap(f"{_source_text(run)}, {state}", "Source: ", "        ")
@@ -86,6 +86,8 @@ def changes(run: Run) -> t.Iterator[str]:
     for outcome, verb in ((keys.CREATE, "Created"), (keys.OVERWRITE, "Overwrote")):
         if outcome in written:
             yield f"{verb} {count_text(written[outcome]['count'])} from {_source_text(run)}."
+    if keys.has_writes(written) and run.key_plan["verification"]:
+        yield run.key_plan["verification"]
 
 
 def planned_notes(run: Run) -> t.Iterator[str]:

@@ -10,8 +10,10 @@ import typing as t
 from ...archive import target
 from ...archive.selection import Wanted
 from ...backup import point_in_time
+from ...backup.checkpoints import Checkpoint
 from ...backup.point_in_time import END, NO_LOG, Candidate, Choice
 from ...output.lines import wrap
+from ...records.cluster import MemberData
 from ...records.snapshots import ArchiveData, Bundle, ReplayOrigin
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
@@ -104,18 +106,55 @@ def _is_current(candidate: Candidate, newest: Candidate) -> bool:
     return candidate.log["in_use"] and candidate.log["last_term"] == newest.log["last_term"]
 
 
+def needs_status(choice: Choice) -> bool:
+    """Returns whether a running member may show more of the replayed entries than its database does."""
+    logs = [candidate.log for candidate in choice.candidates]
+    return any(log["in_use"] and log["checkpoint"] and log["checkpoint"]["index"] < choice.last_index for log in logs)
+
+
+def member_checkpoints(choice: Choice, used: Candidate, members: t.Iterable[MemberData]) -> dict[str, t.Any]:
+    """Returns, by host, the state of each member that has the same log as the candidate `used`.
+
+    `members` has the status of the running members.
+    """
+    statuses = {member["id"]: member for member in members}
+    checkpoints = {}
+    for host, log, _committed in (*choice.behind, *choice.candidates):
+        if not (log["checkpoint"] and log["last_term"] == used.log["last_term"]):
+            continue
+        checkpoint = Checkpoint(**log["checkpoint"])
+        status = statuses.get(log["member_id"] or "")
+        if status and log["in_use"]:
+            applied = min(status["raft_applied_index"] or 0, choice.last_index)
+            # A status has nothing on leases and users.
+            extended = checkpoint.extended(applied, status["revision"] or 0)
+            checkpoint = checkpoint if extended == checkpoint else extended._replace(leases="", auth="")
+        checkpoints[host] = checkpoint._asdict()
+    return checkpoints
+
+
 def has_binary(run: Run, choice: Choice) -> bool:
     """Returns whether any host that could replay the WAL has an etcd binary or container image."""
     hosts = [run.of(candidate.host) for candidate in choice.candidates]
     return any(host.observed["version"] or host.desired["image"] for host in hosts)
 
 
-def plan_text(run: Run, choice: Choice, used: Candidate, is_applied: bool) -> str:
+def verification_text(run: Run, last_index: int, verified_index: int) -> str:
+    """Returns the sentences that say up to which entry a replay is known to equal the original cluster."""
+    if verified_index >= last_index:
+        return f"The result is verified against the original cluster up to its last entry, {last_index}."
+    unverified = f"The entries {verified_index + 1} to {last_index} are unverified."
+    if verified_index <= run.snapshot_contents["raft_index"]:
+        return f"The replay is not verified against the original cluster. {unverified}"
+    return f"The result is verified against the original cluster up to entry {verified_index}. {unverified}"
+
+
+def plan_text(run: Run, choice: Choice, used: Candidate, verification: str) -> str:
     """Returns the plan's paragraphs on the WAL replay from the source `used`.
 
-    `is_applied` is false if the entries were not replayed, as in check mode on a host without etcd.
+    `verification` is empty if the entries were not replayed, as in check mode on a host without etcd.
     """
-    return archive_text(run, choice) + _paragraph(_replay_sentences(run, choice, used, is_applied))
+    return archive_text(run, choice) + _paragraph(_replay_sentences(run, choice, used, verification))
 
 
 def archive_text(run: Run, choice: Choice) -> str:
@@ -135,7 +174,7 @@ def _paragraph(sentences: t.Iterable[str]) -> str:
     return "\n".join(["", *lines, ""])
 
 
-def _replay_sentences(run: Run, choice: Choice, used: Candidate, is_applied: bool) -> t.Iterator[str]:
+def _replay_sentences(run: Run, choice: Choice, used: Candidate, verification: str) -> t.Iterator[str]:
     """Yields the plan's sentences on which Raft entries after the backup are or could be replayed, or are lost."""
     start = run.snapshot_contents["raft_index"]
     until = run.options["restore_until"]
@@ -152,8 +191,7 @@ def _replay_sentences(run: Run, choice: Choice, used: Candidate, is_applied: boo
             )
         return
     yield f"The backup ends with entry {start}. The {source} continues it up to entry {last}."
-    if not is_applied:
-        yield f"Check mode has no etcd binary on {used.host}, so the figures above are those of the backup."
+    yield verification or f"Check mode has no etcd binary on {used.host}, so the figures above are those of the backup."
     yield from _lost_writes_sentences(choice, used, until)
 
 

@@ -185,6 +185,8 @@ def _restore_notes(run: Run) -> Notes:
         f"The cluster {restored['cluster_id']} was restored from {source}, which ends at revision "
         f"{restored['snapshot_revision']}."
     )
+    if replay and replay["verification"]:
+        yield _change(replay["verification"])
     if replay:
         directory = run.of(replay["host"]).options["backup_host_dir"]
         yield _change(f"The replayed snapshot is saved in {directory} on {replay['host']}.")

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host impor
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys import search as key_search
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.outline import outline_of, save_outline
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import compaction, point_in_time
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import application, compaction
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import edit_database
 
 from tests.support.kubernetes_objects import LEASE, lease
@@ -64,7 +64,7 @@ def programs(monkeypatch):
             with edit_database(database_path(data_dir)) as transaction:
                 transaction.append(b"key", *put_record(index + 1, value=b"abcd"[index - 1 : index]))
 
-    monkeypatch.setattr(point_in_time, "apply_log", apply_log)
+    monkeypatch.setattr(application, "apply_log", apply_log)
     monkeypatch.setattr(compaction, "_run_etcd", lambda program, *_arguments: started.append(program))
     return started
 

@@ -20,7 +20,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
     open_database,
     raft_index_of,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import compaction, point_in_time
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import (
+    application,
+    compaction,
+    point_in_time,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import edit_database
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.member_logs import (
     describe_logs,
@@ -90,7 +94,7 @@ def compacted(monkeypatch):
         with edit_database(database_path(data_dir)) as transaction:
             transaction.append(b"key", *put_record(4, value=b"c"))
 
-    monkeypatch.setattr(point_in_time, "apply_log", apply_log)
+    monkeypatch.setattr(application, "apply_log", apply_log)
     monkeypatch.setattr(compaction, "_run_etcd", lambda _program, _data, revision, _end: revisions.append(revision))
     return revisions
 
