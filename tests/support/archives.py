@@ -65,11 +65,11 @@ class ArchivingHost:
         assert scheduled_jobs.main([self.config("backup")]) == exit_code
         return self.newest_backup
 
-    def archive(self, exit_code: int = 0) -> dict[str, Any]:
-        """Runs the archive job, asserts its exit code, and returns its status."""
+    def archive(self, exit_code: int | None = 0) -> dict[str, Any]:
+        """Runs the archive job, asserts its exit code if one is given, and returns its status."""
         code = scheduled_jobs.main([self.config("archive")])
         status: dict[str, Any] = read_last_run(str(self.state_dir))
-        assert code == exit_code, status
+        assert exit_code in (code, None), status
         return status
 
     @property
