@@ -133,6 +133,7 @@ class JobData(t.TypedDict):
     interval: int
     # Whether the job runs only while the member's unit does, and at a different time on each host.
     works_on_member: bool
+    needs_quorum: bool
     user: str
     group: str
     # The directory of the job's status file.

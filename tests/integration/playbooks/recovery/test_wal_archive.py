@@ -111,6 +111,28 @@ def fail_uploads(site, name):
     site.shell(name, f"rm {BACKUPS}/.broken")
 
 
+def archive_without_quorum(site, name):
+    """Restarts the last running member while its WAL has the key /unarchived, and waits for the key's upload."""
+    site.shell(name, "systemctl stop etcd-archive.timer etcd-archive")
+    uploaded = site.shell(name, f"ls {OFFSITE}")
+    as_root(site, "put /unarchived value")
+    # A follower's WAL records a commit with its next entry.
+    as_root(site, "put /next value")
+    site.on_all("systemctl stop etcd", [other for other in NAMES if other != name])
+    site.shell(name, "systemctl stop etcd; systemctl start --no-block etcd")
+    wait_for(site, name, lambda status: "deadline" not in status and site.shell(name, f"ls {OFFSITE}") != uploaded)
+    assert site.shell(name, "systemctl show --property ActiveState --value etcd") == "activating"
+    assert not status_of(site, name)["error"]
+
+
+def skip_first_start(site, name):
+    """Shows that the job leaves its status alone while the host has the marker of a member's first start."""
+    site.shell(name, "systemctl stop etcd-archive.timer etcd-archive; touch /etc/etcd/unfinished")
+    before = status_of(site, name)
+    site.shell(name, "sleep 1; systemctl start etcd-archive; rm /etc/etcd/unfinished")
+    assert status_of(site, name) == before
+
+
 def run_and_lose_cluster(site, offsite):
     """Returns the lease of the keys, the time of each acknowledgement, and the time of the loss."""
     site.play("deploy")
@@ -131,6 +153,8 @@ def run_and_lose_cluster(site, offsite):
     site.play("check")
     assert site.shell("n3", f"ls {OFFSITE}/{status_of(site, 'n3')['uploaded_backup']}.db.age")
     lost_at = time.time()
+    skip_first_start(site, "n3")
+    archive_without_quorum(site, "n2")
     site.shell("n2", "systemctl stop etcd-archive.timer etcd-archive")
     download(site, "n2", offsite)
     return lease, dict(line.split() for line in site.shell("n1", "cat /acknowledged").splitlines()), lost_at
@@ -171,6 +195,7 @@ def test_new_hosts_are_restored_from_the_offsite_files_of_one_host(release, tmp_
 
         site.play("restore", restore_until="end", **source)
         assert required(lost_at) <= written(site)
+        assert as_root(site, "get --print-value-only /unarchived") == "value"
         assert as_root(site, f"lease timetolive --keys {lease}").count("/w/") == len(written(site))
         assert as_root(site, "user list").split() == ["early", "late", "root"]
 

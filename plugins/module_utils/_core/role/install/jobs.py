@@ -13,7 +13,7 @@ from ...records.desired import JobData
 from ...records.discovery import Data
 from ...records.hosts import Timer
 from ...records.options import Options
-from ...service.jobs import ARCHIVE, BACKUP, KINDS, METRICS, STATE_DIR, TIMER_STAMP
+from ...service.jobs import ARCHIVE, BACKUP, KINDS, MAINTAIN, METRICS, STATE_DIR, TIMER_STAMP
 from ..run.operations import Operation
 from ..run.state import Run
 from .job_configs import CONFIGS
@@ -40,6 +40,7 @@ def desired_job(options: Options, name: str) -> JobData:
         "calendar": value and calendars.get(name, value),
         "interval": int(value or 0) if name == ARCHIVE else 0,
         "works_on_member": name != METRICS,
+        "needs_quorum": name in (BACKUP, MAINTAIN),
         "user": options["system_user"] if is_unprivileged else "root",
         "group": options["system_group"] if is_unprivileged else "root",
         "directory": directory,

@@ -115,6 +115,11 @@ def test_the_timer_of_a_stopped_member_only_has_to_be_enabled(enabled, due):
     assert work(run) == [due, []]
 
 
+def test_only_the_jobs_that_need_quorum_wait_for_the_members_start():
+    desired = Run(**ALL).context().desired["jobs"]
+    assert [name for name, job in desired.items() if job["needs_quorum"]] == ["backup", "maintain"]
+
+
 def edited(text, edit):
     return re.sub(edit["regexp"], edit["replace"], text, flags=re.M)
 
