@@ -73,9 +73,9 @@ def _observe(run: Run, cluster: t.Mapping[str, t.Any], other_findings: t.Iterabl
     """Returns the input of a diagnosis: the result of etcd_cluster_info, the inspected hosts and the backups."""
     observed = build_observation(run, with_login_step(run, cluster), run.reachable, identity_findings(run, cluster))
     backups = all_backups(observed.results, run.options.get("backup_dir", ""))
-    return replace(
-        observed, backups=backups, others=[*credential_findings(run), *dependent_findings(run), *other_findings]
-    )
+    archives = offers.archive_verdicts(run, observed, on_new_hosts=True)
+    others = [*credential_findings(run), *dependent_findings(run), *other_findings]
+    return replace(observed, backups=backups, archives=archives, others=others)
 
 
 def _findings_result(run: Run, findings: t.Iterable[Finding]) -> Result:

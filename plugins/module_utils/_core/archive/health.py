@@ -8,6 +8,8 @@ from __future__ import annotations
 import typing as t
 
 from ..output.lines import wrap
+from ..refusals.advice import wording
+from ..refusals.refusal import VERSION_UNSUPPORTED, Refusal, as_sentence
 from ..service.jobs import ARCHIVE
 from ..state.finding import Finding
 from ..state.times import utc_text
@@ -16,6 +18,8 @@ from ..state.times import utc_text
 Status = t.Mapping[str, t.Any]
 # A result of etcd_host_info.
 HostResult = t.Mapping[str, t.Any]
+# Why `restore` would refuse each member's archive, or None if it would not. A member is missing if that is unknown.
+Verdicts = t.Mapping[str, t.Optional[Refusal]]
 
 _LATE_INTERVALS = 3
 _GRACE_SECONDS = 30
@@ -53,20 +57,38 @@ def archive_finding(member: str, status: Status) -> Finding | None:
     return None
 
 
-def archive_summary(results: t.Iterable[HostResult]) -> list[str]:
-    """Returns report lines that say up to when the most recent WAL archive can restore the cluster."""
+def series_version(status: Status, newest: t.Mapping[str, t.Any]) -> str:
+    """Returns the etcd version of an archive's backup, or "" if unknown. `newest` is the host's newest backup."""
+    backup = status.get("uploaded_backup")
+    # An archive without an off-site copy follows the newest backup.
+    is_newest = not backup or newest.get("path", "").endswith(f"/{backup}.db")
+    recorded = is_newest and (newest.get("storage_version") or newest.get("cluster_version"))
+    return str(status.get("uploaded_version") or recorded or "")
+
+
+def archive_summary(results: t.Iterable[HostResult], verdicts: Verdicts, context: str) -> list[str]:
+    """Returns report lines that say how far the best WAL archive reaches, and whether `restore` would accept it."""
     archives = {result["host"]["name"]: result["jobs"][ARCHIVE] for result in results if has_archive(result)}
     if not archives:
         return []
-    member = max(archives, key=lambda name: archives[name].get("uploaded_until", 0))
-    status = archives[member]
-    if not status.get("uploaded_until"):
+    uploaded = {name: status["uploaded_until"] for name, status in archives.items() if status.get("uploaded_until")}
+    if not uploaded:
         saved = utc_text(max(status["saved_until"] for status in archives.values()))
         return wrap(f"The WAL archive reaches {saved} on the hosts, but has no off-site copy.")
-    return wrap(
-        f"The cluster can be restored from off-site up to {utc_text(status['uploaded_until'])}, with the backup "
-        f"{status.get('uploaded_backup')} of {member} and its increments."
-    )
+    restorable = [name for name in uploaded if name in verdicts and verdicts[name] is None]
+    member = max(restorable or uploaded, key=lambda name: uploaded[name])
+    backup = archives[member].get("uploaded_backup")
+    extent = f"{utc_text(uploaded[member])}, with the backup {backup} of {member} and its increments"
+    if restorable:
+        return wrap(f"The cluster can be restored from off-site up to {extent}.")
+    refusal = verdicts.get(member)
+    if refusal is None:
+        return wrap(f"The off-site archive reaches {extent}. To verify it, run quorum.etcd.restore with --check.")
+    step = wording(refusal.next_step, context)
+    if refusal.code == VERSION_UNSUPPORTED:
+        step += " New hosts get etcd_cluster_version. After a downgrade, the next scheduled backup is restorable."
+    cause = f"this inventory cannot restore it [{refusal.code}]: {as_sentence(refusal.message)}"
+    return wrap(f"The off-site archive reaches {extent}, but {cause} {step}")
 
 
 def has_archive(result: HostResult) -> bool:

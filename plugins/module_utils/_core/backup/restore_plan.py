@@ -57,7 +57,7 @@ def plan_restore(
         return _plan_start(hosts)
     can_log_in = has_password or codes.ROOT_PASSWORD_UNKNOWN in overrides.accept
     refusal = (
-        _check_snapshot(hosts, source, can_log_in)
+        check_snapshot([host.release for host in hosts], source, can_log_in)
         or _check_split_brain(cluster, hosts, source)
         or _check_overwrite(cluster, unrestored, source, overrides)
     )
@@ -93,10 +93,10 @@ def _data_lost_after_restore(without_data: t.Sequence[Host], source: Source) -> 
     )
 
 
-def _check_snapshot(hosts: t.Sequence[Host], source: Source, can_log_in: bool) -> Refusal | None:
-    """Refuses a snapshot that a host's etcd cannot read, or whose authentication would lock the user out."""
-    for host in hosts:
-        refusal = check_snapshot_version(source.path, source.release, host.release)
+def check_snapshot(releases: t.Iterable[str], source: Source, can_log_in: bool) -> Refusal | None:
+    """Refuses a snapshot that one of the etcd releases cannot read, or whose authentication would lock the user out."""
+    for release in releases:
+        refusal = check_snapshot_version(source.path, source.release, release)
         if refusal:
             return refusal
     if not source.has_authentication or can_log_in:

@@ -9,6 +9,7 @@ import typing as t
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from ..archive.health import Verdicts
 from ..backup.backups import HostBackups, WalSpan
 from ..discovery.origins import Distribution
 from ..records.discovery import InstanceData
@@ -96,6 +97,7 @@ class Observation:
     # The results of etcd_served_certificate.
     handshakes: t.Sequence[Result] = ()
     backups: t.Sequence[HostBackups] = ()
+    archives: Verdicts = field(default_factory=dict)
     # The findings about which cluster the hosts belong to.
     identity: t.Sequence[Finding] = ()
     # The findings about clients, and about differences from the inventory.

@@ -38,7 +38,8 @@ Row = t.Tuple[str, ...]
 def status_text(observation: Observation, findings: t.Sequence[Finding]) -> str:
     """Returns the report of the `status` playbook: the cluster's state, its backups and its problems."""
     state = _cluster_lines(observation, findings)
-    backups = backup_summary(observation.backups, observation.wals) + archive_summary(observation.results)
+    backups = backup_summary(observation.backups, observation.wals)
+    backups += archive_summary(observation.results, observation.archives, observation.context)
     problems = []
     for finding in findings:
         problems += _finding_lines(finding, observation.context)
@@ -55,7 +56,8 @@ def check_text(observation: Observation, findings: t.Iterable[Finding]) -> str:
             lines.append(f"  {finding.code}: {'; '.join(finding.evidence)}")
     if not lines:
         lines.append("All is well.")
-    return "\n".join([*lines, *backup_summary(observation.backups), *archive_summary(observation.results)])
+    archive = archive_summary(observation.results, observation.archives, observation.context)
+    return "\n".join([*lines, *backup_summary(observation.backups), *archive])
 
 
 def _cluster_lines(observation: Observation, findings: t.Sequence[Finding]) -> list[str]:

@@ -52,7 +52,7 @@ def check_ownership(
     if operation.takes_over and instance:
         checks.append(lambda: _check_adoption(options, has_password))
     if desired["is_foreign"]:
-        checks.append(lambda: _check_operation(instance, operation))
+        checks.append(lambda: check_operation(instance, operation))
     if instance and not desired["is_foreign"]:
         checks += [lambda: _check_directories(options), lambda: _check_replaceable(options)]
     if replaces_unit(options):
@@ -247,7 +247,7 @@ def _refuse_distribution(instance: InstanceData, operation: Operation) -> Refusa
     )
 
 
-def _check_operation(instance: InstanceData, operation: Operation) -> Refusal | None:
+def check_operation(instance: InstanceData, operation: Operation) -> Refusal | None:
     """Refuses an operation that cannot be performed safely on this member, which another tool manages."""
     if instance["distribution"]:
         if operation.on_distribution:

@@ -66,7 +66,7 @@ def host_problems(run: Run) -> t.Iterator[Problem]:
     if duplicated:
         yield Problem(Guard.ONE_CLUSTER, duplicated)
     yield from _other_cluster_problems(run)
-    yield from _name_problems(run)
+    yield from name_problems(run)
 
 
 def variable_problems(run: Run) -> t.Iterator[Problem]:
@@ -153,7 +153,7 @@ def _recovers_predecessor(run: Run, identified: Identification) -> bool:
     return False
 
 
-def _name_problems(run: Run) -> t.Iterator[Problem]:
+def name_problems(run: Run) -> t.Iterator[Problem]:
     """Yields a problem if the hosts know their cluster by a name other than etcd_cluster_name.
 
     Because of this check, a name that the user confirms needs to be compared only with the inventory.

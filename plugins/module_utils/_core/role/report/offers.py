@@ -8,6 +8,9 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
+from ...archive.health import Verdicts, has_archive, series_version
+from ...backup.point_in_time import END
+from ...backup.restore_plan import Source, check_snapshot
 from ...diagnosis.diagnose import Diagnosis, diagnose
 from ...diagnosis.manual import bring_back
 from ...diagnosis.observation import Observation, Result
@@ -18,11 +21,14 @@ from ...records.discovery import Data
 from ...refusals import refusal as codes
 from ...refusals.advice import FOREIGN, Advice
 from ...refusals.refusal import Refusal, combine_refusals
+from ...service.jobs import ARCHIVE
 from ..data.rebuild import usable_data
-from ..identity.identity import variable_problems
+from ..existing.ownership import check_operation
+from ..identity.identity import name_problems, variable_problems
 from ..install.addresses import check_own_address
 from ..run.cluster_checks import check_mixed_group
-from ..run.host_prerequisites import check_overridden_settings
+from ..run.group import connection, query_host
+from ..run.host_prerequisites import check_foreign_files, check_overridden_settings
 from ..run.operations import OPERATIONS
 from ..run.requests import recovery_host
 from ..run.state import Run, label
@@ -62,6 +68,11 @@ def verified_diagnosis(run: Run, observation: Observation, planners: Planners) -
 def objection_to(run: Run, observation: Observation, offer: Offer, planners: Planners) -> Objection | None:
     """Returns why a suggested playbook would refuse to run. None if it would not, or if that cannot be verified."""
     refusals = _preflight_refusals(run, observation, offer)
+    if not refusals and dict(offer.variables) == {"restore_from": "FILE", "restore_until": END}:
+        verdicts = archive_verdicts(run, observation, on_new_hosts=False)
+        # One archive that may work is enough.
+        if all(verdicts.get(result["host"]["name"]) for result in observation.results if has_archive(result)):
+            refusals = list(filter(None, verdicts.values()))[:1]
     if refusals:
         return objection_in(refusal_result(combine_refusals(refusals)), observation.context)
     # The plan of a restore needs the snapshot, which the operator selects.
@@ -74,6 +85,32 @@ def objection_to(run: Run, observation: Observation, offer: Offer, planners: Pla
         return None
     module, options = call
     return _objection_in_plan(observation, offer, planners.ask(module, options))
+
+
+def archive_verdicts(run: Run, observation: Observation, on_new_hosts: bool) -> Verdicts:
+    """Returns why `restore` with this inventory would refuse each WAL archive of the cluster, or None for no reason.
+
+    With `on_new_hosts`, it must also work after the hosts are lost, with the etcd that the inventory installs.
+    """
+    results = list(filter(has_archive, observation.results))
+    if not results:
+        return {}
+    preflight = _preflight_refusals(run, observation, Offer("restore", is_prepared=True))
+    wanted = [host.options.get("version") for host in run.everywhere if on_new_hosts or not host.observed["version"]]
+    releases = [result["version"] for result in observation.results] + wanted
+    has_password = {"password", "root_password_file"} & set(connection(run, query_host(run)))
+    can_log_in = bool(has_password) or codes.ROOT_PASSWORD_UNKNOWN in run.options.get("accept", ())
+    verdicts = {}
+    for result in results:
+        status = result["jobs"][ARCHIVE]
+        newest = (result["backups"] or {}).get("newest") or {}
+        source = Source("the archive's backup", 0, series_version(status, newest), bool(newest.get("authentication")))
+        refusal = preflight[0] if preflight else check_snapshot(filter(None, releases), source, can_log_in)
+        # A stopped host may have missed a restore.
+        is_current = observation.cluster.get("cluster_id") in (None, status.get("cluster_id"))
+        if is_current and (refusal or source.release):
+            verdicts[result["host"]["name"]] = refusal
+    return verdicts
 
 
 def _preflight_refusals(run: Run, observation: Observation, offer: Offer) -> list[Refusal]:
@@ -92,6 +129,12 @@ def _preflight_refusals(run: Run, observation: Observation, offer: Offer) -> lis
         if observation.unreachable and not (operation.uses_survivor or offer.is_prepared):
             step = Advice(bring_back(observation.unreachable))
             refusals.append(Refusal(codes.HOST_UNREACHABLE, "it needs every host of the group", step))
+    if operation.restores_file:
+        refusals += [problem.refusal for problem in name_problems(run)]
+        for host in run.everywhere:
+            if host.desired["is_foreign"]:
+                refusals += filter(None, [check_operation(host.options["instance"], operation)])
+                refusals += check_foreign_files(host, restores=True)
     if offer.playbook in ("deploy", "replace") and observation.context != FOREIGN:
         for host in run.everywhere:
             refusals += check_overridden_settings(host)

@@ -57,8 +57,7 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
     observed = run.observed
     yield from _check_unit_file(run)
     if run.desired["is_foreign"]:
-        yield from check_client_certificate(run.host, run.options)
-        yield from _check_foreign_files(run)
+        yield from check_foreign_files(run, restores=run.operation.restores)
         return
     yield from check_trusted_cas(run)
     # A restore is not held up by a setting, and verifies those that it starts the members with.
@@ -124,11 +123,12 @@ def check_overridden_settings(run: Run) -> t.Iterator[Refusal]:
         )
 
 
-def _check_foreign_files(run: Run) -> t.Iterator[Refusal]:
-    """Refuses another tool's member with an expired certificate, or without the binary that a restore needs.
+def check_foreign_files(run: Run, restores: bool) -> t.Iterator[Refusal]:
+    """Refuses another tool's member without valid certificates or, if the run `restores`, without a binary.
 
     The role installs nothing for such a member, so everything that a start needs must be there.
     """
+    yield from check_client_certificate(run.host, run.options)
     for certificate in run.observed["expiring"]:
         if certificate["days"] < 0 and not certificate["ca"]:
             yield Refusal(
@@ -136,7 +136,7 @@ def _check_foreign_files(run: Run) -> t.Iterator[Refusal]:
                 f"{certificate['path']} on {run.host} has expired, so the member could not rejoin after a restart",
                 renewal_advice(list(foreign_instances(run).values())),
             )
-    if run.operation.restores and not (run.observed["version"] or run.desired["image"]):
+    if restores and not (run.observed["version"] or run.desired["image"]):
         yield missing_binary(run)
 
 

@@ -11,6 +11,7 @@ from tests.support.module_results import default_result, error, refused
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, Incident
 from tests.unit.plugins.module_utils._core.diagnosis.test_copies import HELD
 from tests.unit.plugins.module_utils._core.diagnosis.test_diagnose import playbooks
+from tests.unit.plugins.module_utils._core.role.report.test_archive_verdicts import archiving
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.module_utils._core.role.situations import place
 from tests.unit.plugins.plugin_utils._steps.checked import play
@@ -45,6 +46,16 @@ def test_two_clusters_are_reported_without_a_query(name, outcome):
     step = diagnosed(name, place(Incident(), "h3", "c2"))
     assert (step.outcome, step.result["findings"][0]["code"]) == (outcome, "cluster_id_mismatch")
     assert step.all("etcd_cluster_info") == []
+
+
+@pytest.mark.parametrize("entry_point", ["status", "check"])
+@pytest.mark.parametrize(("version", "is_refused"), [("3.6.16", False), ("3.5.34", True)])
+def test_the_report_judges_an_archive_by_the_version_that_new_hosts_get(entry_point, version, is_refused):
+    incident = archiving(Incident(entry_point=entry_point, version=version), "3.6.16")
+    incident.observed()["jobs"]["archive"]["cluster_id"] = status_of(incident)["cluster_id"]
+    incident.host()["data_dir"]["cluster_id"] = None
+    step = diagnosed(f"diagnosis.{entry_point}", incident)
+    assert ("version_unsupported" in str(step.result)) == is_refused
 
 
 def test_check_fails_for_a_member_that_is_down():

@@ -4,9 +4,15 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.health import archive_summary, is_behind
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.health import (
+    archive_summary,
+    is_behind,
+    series_version,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.textfile import HostState, textfile_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 
 STATUS = {
@@ -67,9 +73,47 @@ def test_each_problem_has_one_finding(fields, codes):
     ],
 )
 def test_summary_has_the_latest_time_for_this_cluster(hosts, expected):
-    text = " ".join(archive_summary(hosts))
+    text = " ".join(archive_summary(hosts, {}, PLAYBOOK))
 
     assert [time for time in (1000, 1500, 2000) if utc_text(time) in text] == expected
+
+
+TOO_NEW = Refusal("version_unsupported", "CAUSE", "STEP")
+FOREIGN = Refusal("managed_elsewhere", "CAUSE", "STEP")
+
+
+@pytest.mark.parametrize(
+    ("verdicts", "named", "words"),
+    [
+        ({"n1": None, "n2": None}, "n2", []),
+        ({"n1": None, "n2": TOO_NEW}, "n1", []),
+        ({"n1": None}, "n1", []),
+        ({}, "n2", ["--check"]),
+        ({"n1": FOREIGN, "n2": FOREIGN}, "n2", [FOREIGN.code, "CAUSE", "STEP"]),
+        ({"n1": FOREIGN, "n2": TOO_NEW}, "n2", [TOO_NEW.code, "CAUSE", "STEP", "etcd_cluster_version"]),
+    ],
+)
+def test_summary_names_the_latest_restorable_archive_or_else_the_obstacle(verdicts, named, words):
+    text = " ".join(archive_summary([host(), host("n2", uploaded_until=1500)], verdicts, PLAYBOOK))
+
+    assert [name for name in ("n1", "n2") if name in text] == [named]
+    possible = ("--check", TOO_NEW.code, FOREIGN.code, "CAUSE", "STEP", "etcd_cluster_version")
+    assert [word for word in possible if word in text] == words
+
+
+@pytest.mark.parametrize(
+    ("status", "newest", "expected"),
+    [
+        ({"uploaded_version": "3.6.18"}, {"path": "/b/monday.db", "cluster_version": "3.5.0"}, "3.6.18"),
+        ({}, {"path": "/b/monday.db", "storage_version": None, "cluster_version": "3.5.0"}, "3.5.0"),
+        ({}, {"path": "/b/monday.db", "storage_version": "3.6.0", "cluster_version": "3.5.0"}, "3.6.0"),
+        ({"uploaded_backup": None}, {"path": "/b/tuesday.db", "cluster_version": "3.5.0"}, "3.5.0"),
+        ({}, {"path": "/b/tuesday.db", "cluster_version": "3.5.0"}, ""),
+        ({}, {}, ""),
+    ],
+)
+def test_version_of_a_series_is_taken_only_from_its_own_backup(status, newest, expected):
+    assert series_version({**STATUS, **status}, newest) == expected
 
 
 @pytest.mark.parametrize(("fields", "behind", "gap"), [({}, 0, 0), ({"behind": True}, 1, 0), ({"gap": "purged"}, 0, 1)])
