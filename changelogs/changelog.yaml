@@ -1324,3 +1324,71 @@ releases:
     - transfers.yml
     - wal-archive.yml
     release_date: '2027-01-03'
+  0.7.0:
+    changes:
+      breaking_changes:
+      - '**A point-in-time restore could lose acknowledged writes without a warning**,
+        if its replay applied a request that the cluster had rejected, or the reverse.
+        Check the data of such restores. ``restore`` and ``restore_keys`` now verify
+        each replay, and refuse a difference with ``replay_differs``. Increments from
+        0.6.0 still restore, as unverified.'
+      - '**After a return to a VM snapshot, a restore from the WAL archive could take
+        the abandoned history.** It now takes the continued one, or is refused with
+        ``wal_incomplete``.'
+      - '**On etcd 3.4, the WAL archive of 0.6.0 uploaded new passwords in clear text**
+        unless it had recipients. Change those passwords, after ``deploy`` has updated
+        the timers. On another tool''s cluster, ``backup`` updates them.'
+      - With a WAL archive, each host takes a new backup when etcd's version changes.
+        On etcd 3.4 with unencrypted uploads, it also does so when a password is set.
+        These backups count toward ``etcd_cluster_backup_keep``.
+      bugfixes:
+      - etcd_alarm, etcd_cluster role - a compaction by the module, by ``maintain``
+        or by its timer lost the keys that the last transaction had deleted and put
+        again, on etcd 3.4.34, 3.5.16 and later (https://github.com/etcd-io/etcd/issues/22376).
+        They now compact at an earlier revision or not at all. The compaction that
+        a refused key restore suggests is also at a safe revision.
+      - etcd_cluster role - ``status`` and ``check`` no longer call a WAL archive
+        restorable if ``restore`` would refuse it with the same inventory, as after
+        a downgrade or on k3s. They name an archive that is restorable, or else the
+        refusal and its next step. The advice after an outage omits such a restore
+        too.
+      - etcd_cluster role - a replay could apply a request that the cluster had rejected,
+        or the reverse, and then lose later writes without a warning. ``restore``
+        and ``restore_keys`` now compare it with the original cluster, and refuse
+        a difference with the new code ``replay_differs``, which ``etcd_cluster_accept``
+        can override.
+      - etcd_cluster role - if the WAL archive had two histories, as after a return
+        to a VM snapshot, a restore could take the abandoned one. It now takes the
+        one that the cluster has continued and names the other, or is refused with
+        ``wal_incomplete``.
+      - etcd_cluster role - the WAL archive's job now runs while a restarted member
+        waits for quorum. It stayed queued, so the last committed writes were not
+        uploaded. ``deploy``, or ``backup`` on another tool's cluster, updates its
+        unit without a restart of etcd.
+      - etcd_cluster role - the summary of ``maintain`` said that no member was changed
+        after it had freed space or disarmed an alarm. It now lists the compacted
+        revision, the space freed on each member and the disarmed alarms. In check
+        mode, it lists the planned work.
+      minor_changes:
+      - etcd_alarm - return ``compacted_revision``.
+      - etcd_cluster role - each increment of the WAL archive records a checkpoint
+        of the member's database. The plan and the summary of ``restore`` and ``restore_keys``
+        say up to which entry a replay is verified.
+      - etcd_cluster role - the WAL archive takes a new backup when etcd's version
+        changes, because another version may accept or reject other requests.
+      release_summary: A point-in-time restore compares its result with the original
+        cluster, and never resolves a forked archive by chance. No compaction that
+        the collection requests loses a key. Before you upgrade, read ``docs/reference/upgrade-notes.md``.
+      security_fixes:
+      - etcd_cluster role - on etcd 3.4, the WAL archive uploaded new passwords in
+        clear text unless ``etcd_cluster_backup_recipients`` was set. It now takes
+        a new backup instead of archiving such a request. Update the timers, change
+        the passwords that were set since the archive's first backup, and delete the
+        unencrypted increments off-site and on the hosts. See ``SECURITY.md``.
+    fragments:
+    - 0.7.0-porting.yml
+    - 0.7.0.yml
+    - archive-status.yml
+    - safe-compaction.yml
+    - verified-replay.yml
+    release_date: '2027-01-04'

@@ -1,0 +1,14 @@
+---
+# Generated from docs/reference/upgrade-notes.md by `python -m tools.docs`.
+breaking_changes:
+  - '**On etcd 3.4, the WAL archive of 0.6.0 uploaded new passwords in clear text** unless it had recipients.
+    Change those passwords, after ``deploy`` has updated the timers. On another tool''s cluster, ``backup``
+    updates them.'
+  - '**A point-in-time restore could lose acknowledged writes without a warning**, if its replay applied
+    a request that the cluster had rejected, or the reverse. Check the data of such restores. ``restore``
+    and ``restore_keys`` now verify each replay, and refuse a difference with ``replay_differs``. Increments
+    from 0.6.0 still restore, as unverified.'
+  - '**After a return to a VM snapshot, a restore from the WAL archive could take the abandoned history.**
+    It now takes the continued one, or is refused with ``wal_incomplete``.'
+  - With a WAL archive, each host takes a new backup when etcd's version changes. On etcd 3.4 with unencrypted
+    uploads, it also does so when a password is set. These backups count toward ``etcd_cluster_backup_keep``.
