@@ -119,7 +119,8 @@ class Original:
         put = expected.following
         if put and put.record != DELETED and not self._may_write(put.key, replayed.index, checkpoint.index):
             return Verdict(f"{label} had revision {put.revision} by entry {replayed.index}, but the replay has not")
-        return Verdict(is_verified=expected.is_complete)
+        # The keys before a gap in the versions were not compared.
+        return Verdict(is_verified=expected.is_complete and expected.start == self._ending.revision)
 
     def _may_write(self, key: int, start: int, last_index: int) -> bool:
         """Returns whether an entry after `start`, up to `last_index`, may write the key with this digest."""
