@@ -36,6 +36,8 @@ ARCHIVE = {
     "gap": "",
     "known_index": 15,
     "later_backup": "",
+    "fork": "",
+    "is_ambiguous": False,
 }
 _COMPARED = {"changed": False, "difference": "", "gap": "", "history": {"compacted": 0, "records": [], "creation": ""}}
 PLANNED_WRITES = "/staging/keys/etcd-backup.db"
@@ -71,7 +73,7 @@ WRITTEN = {
     "member_keys planned": {"changed": False, "outcomes": {}, "owned": [], "managers": {}, "staged": PLANNED_WRITES},
     "member_keys written": {"changed": True, "outcomes": {}},
     "member_replay": {"changed": False, "logs": []},
-    "member_replay applied": {"changed": False, "staged": REPLAYED},
+    "member_replay applied": {"changed": False, "staged": REPLAYED, "verified_index": 20},
     "member_replay collected": {"changed": False, "archive": ARCHIVE, "staged": BUNDLE},
     "member_replay received": {"changed": False, "staged": BUNDLE},
     "member_replay compared": {**_COMPARED, "found": None},

@@ -24,7 +24,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host impor
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys import search as key_search
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.outline import outline_of, save_outline
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import application, compaction
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import (
+    application,
+    compaction,
+    point_in_time,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import edit_database
 
 from tests.support.kubernetes_objects import LEASE, lease
@@ -158,6 +162,23 @@ def test_result_for_a_key_restore_is_not_compacted(tmp_path, programs, only_keys
 def test_failed_compaction_causes_a_warning(tmp_path, programs, monkeypatch):
     fake_function(monkeypatch, point_in_time, "compact_database", ["not compacted"])
     assert apply(tmp_path).warnings == "not compacted"
+
+
+@pytest.mark.option("checkpoints", "accept")
+@pytest.mark.parametrize(
+    ("revision", "accept", "code", "verified_index"),
+    [(4, None, None, 3), (3, None, "replay_differs", None), (3, ["replay_differs"], None, 2)],
+)
+def test_replay_is_compared_with_another_member(tmp_path, programs, revision, accept, code, verified_index):
+    checkpoint = {"index": 3, "term": 2, "revision": revision, "compacted": 0, "leases": "", "auth": ""}
+    result = apply(tmp_path, checkpoints={"h2": checkpoint}, accept=accept)
+    assert (result.refusal, result.json.get("verified_index")) == (code, verified_index)
+    assert bool(result.warnings) == bool(accept)
+
+
+def test_log_is_described_with_the_state_of_its_database(tmp_path):
+    checkpoint = run(tmp_path)["logs"][0]["checkpoint"]
+    assert (checkpoint["index"], checkpoint["term"], checkpoint["revision"]) == (4, 2, 5)
 
 
 def test_copy_leaves_disk_space_for_the_member(tmp_path, programs, monkeypatch):

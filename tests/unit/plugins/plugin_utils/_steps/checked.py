@@ -48,8 +48,8 @@ TOLERATED = {
     # A backup must also work on a full disk.
     "protections.record_encryption": ("etcd_host_files",),
     # They try again.
-    "replay.apply": ("member_replay", "member_backups described"),
-    "restore_keys.plan": ("member_replay",),
+    "replay.apply": ("member_replay", "member_backups described", INFO),
+    "restore_keys.plan": ("member_replay", INFO),
     "change.finish": (INFO,),
     "members.promote": ("etcd_member",),
     "members.restart": (INSPECTION, *HOLDS),

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.support.module_results import REPLAYED, error, refused
@@ -18,6 +20,7 @@ from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SHA256, SNAPS
 GAP = refused("wal_incomplete")
 # A write that the sample snapshot lacks.
 OTHER_HISTORY = {"history": {"creation": "another digest"}}
+STORED = {"index": 12, "term": 3, "revision": 7, "compacted": 0, "leases": "l", "auth": "a"}
 
 
 def replaying(until="end", ends=(20, 20, 20), check_mode=False, options=None, holder="", **fields):
@@ -65,6 +68,46 @@ def test_the_result_has_the_time_of_the_backup(taken_at, expected):
     run = replaying()
     run.shared["snapshot"]["snapshot"]["taken_at"] = taken_at
     assert apply(run).result["snapshot"]["taken_at"] == expected
+
+
+def test_a_difference_is_refused_without_trying_another_wal():
+    step = apply(replaying(), h1=refused("replay_differs"))
+    assert (step.outcome, [call.host for call in step.all("member_replay")]) == ("replay_differs", ["h1"])
+
+
+def test_the_accepted_codes_reach_the_replay():
+    step = apply(replaying(options={"accept": ["replay_differs"]}))
+    assert step.args("member_replay")["accept"] == ["replay_differs"]
+
+
+@pytest.mark.parametrize(("verified_index", "entries"), [(20, ["20"]), (14, ["14", "15", "20"]), (8, ["9", "20"])])
+def test_the_plan_and_the_result_name_the_verified_and_the_unverified_entries(verified_index, entries):
+    result = apply(replaying(), h1={"verified_index": verified_index}).result
+    verification = result["replay"]["verification"]
+    assert (re.findall(r"\d+", verification), verification in " ".join(result["notes"].split())) == (entries, True)
+
+
+def test_the_replay_is_compared_with_every_member_of_the_same_term():
+    run = replaying(ends=(20, 12, 12), checkpoint=STORED)
+    run.of["h3"]["logs"]["logs"][0]["last_term"] = 2
+    step = apply(run)
+    assert step.args("member_replay")["checkpoints"] == {"h1": STORED, "h2": STORED}
+    assert not step.all("etcd_cluster_info")
+
+
+@pytest.mark.parametrize(
+    ("status", "expected"),
+    [
+        ({"raft_applied_index": 25, "revision": 7}, {"index": 20, "term": 0, "leases": "", "auth": ""}),
+        ({"raft_applied_index": 25, "revision": 8}, {}),
+        ({"raft_applied_index": None, "revision": None}, {}),
+    ],
+)
+def test_the_status_of_a_running_member_covers_the_entries_that_changed_no_key(status, expected):
+    run = replaying(in_use=True, checkpoint=STORED)
+    info = {"members": [{"id": "a2", **status}]}
+    step = play("replay.apply", run.context(), member_backups=serving(), etcd_cluster_info=info)
+    assert step.args("member_replay")["checkpoints"] == {"h1": STORED, "h2": {**STORED, **expected}, "h3": STORED}
 
 
 def test_a_damaged_result_is_refused():
@@ -188,4 +231,6 @@ def test_the_chosen_wal_is_replayed_with_the_paths_and_the_binary_of_its_host():
         "program": "/opt2/etcd",
         "only_keys": False,
         "keep_staged": True,
+        "checkpoints": {},
+        "accept": [],
     }

@@ -133,10 +133,10 @@ def test_the_compacted_result_replaces_the_backup(tmp_path, compacted):
     assert (result.revision, result.members, raft_index_of(result.path), compacted) == (4, (), 3, [4])
 
 
-def test_a_result_that_differs_from_the_members_database_is_deleted(tmp_path, compacted):
+def test_a_result_that_differs_from_the_members_database_is_not_compacted(tmp_path, compacted):
     write_member(tmp_path / "data/member", stored="abxd")
-    assert replay(tmp_path, "etcd") == "wal_mismatch"
-    assert ((tmp_path / "backup.db").exists(), compacted) == (False, [])
+    assert replay(tmp_path, "etcd") == "replay_differs"
+    assert compacted == []
 
 
 def test_a_compaction_sees_no_lease_user_or_alarm(tmp_path, monkeypatch):

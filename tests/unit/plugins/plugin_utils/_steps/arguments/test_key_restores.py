@@ -60,6 +60,8 @@ def test_replay_is_pinned_to_the_verified_backup_and_stays_on_its_host(holder, h
         "program": f"/{host}/bin/etcd",
         "only_keys": True,
         "keep_staged": True,
+        "checkpoints": {},
+        "accept": ["version_bug"],
     }
 
 

@@ -23,7 +23,8 @@ def outcomes(**counts):
 def copying(planned=None, written=None, **options):
     run = Run("restore_keys", **{"restore_from": "/a.db", "restore_keys": ["/*"], **options})
     run.shared["snapshot"] = {"host": "h2", "replay": None, "root_login": "current", "time": "Monday"}
-    run.shared.update(key_plan={"outcomes": planned or {}}, written_keys={"outcomes": written or {}})
+    run.shared.update(key_plan={"outcomes": planned or {}, "verification": ""})
+    run.shared.update(written_keys={"outcomes": written or {}})
     run.shared["status"] = run.shared.pop("plan")
     return run
 
@@ -52,7 +53,7 @@ def test_the_host_of_the_source_writes_if_it_can_connect(arrange, host):
 
 def test_the_plan_counts_every_outcome_and_names_the_keys_that_differ():
     planned = outcomes(create=25, overwrite=1, different=2, lease_gone=3, same=4)
-    text = key_restore.plan_text(copying().context(), None, planned)
+    text = key_restore.plan_text(copying().context(), None, "", planned)
     counts = re.findall(r"^([+~!=]) \w+ (\d+)", text, re.MULTILINE)
     assert counts == [("+", "25"), ("~", "1"), ("!", "2"), ("!", "3"), ("=", "4")]
     assert ([text.count(f"/{outcome}/") for outcome in planned], "15 more" in text) == ([10, 1, 2, 3, 0], True)
@@ -60,23 +61,31 @@ def test_the_plan_counts_every_outcome_and_names_the_keys_that_differ():
 
 @pytest.mark.parametrize(("last_index", "words"), [(None, "Monday"), (14, "entry 14")])
 def test_the_plan_names_its_source(last_index, words):
-    source = key_restore.plan_text(copying().context(), last_index, {}).splitlines()[0]
+    source = key_restore.plan_text(copying().context(), last_index, "", {}).splitlines()[0]
     assert ("/a.db on h2" in source, words in source) == (True, True)
 
 
 def test_control_characters_of_a_pattern_are_escaped():
-    assert r"/a\x1b\x0a*" in key_restore.plan_text(copying(restore_keys=["/a\x1b\n*"]).context(), None, {})
+    assert r"/a\x1b\x0a*" in key_restore.plan_text(copying(restore_keys=["/a\x1b\n*"]).context(), None, "", {})
 
 
 @pytest.mark.parametrize("backs_up", [False, True])
 def test_the_plan_names_the_variable_that_prevents_the_backup(backs_up):
-    text = key_restore.plan_text(copying(backup_before_change=backs_up).context(), None, outcomes(overwrite=1))
+    text = key_restore.plan_text(copying(backup_before_change=backs_up).context(), None, "", outcomes(overwrite=1))
     assert ("etcd_cluster_backup_before_change" in text) != backs_up
 
 
 def test_the_summary_counts_the_written_keys_instead_of_the_planned_ones():
     run = copying(outcomes(create=9, overwrite=9), outcomes(create=7, overwrite=1))
     assert set(re.findall(r"(\w+) (\d+) key", str(summarized(run.context())))) == {("Created", "7"), ("Overwrote", "1")}
+
+
+@pytest.mark.parametrize("written", [outcomes(create=1), {}])
+def test_the_plan_and_the_summary_of_written_keys_say_how_far_the_replay_is_verified(written):
+    run = copying(outcomes(create=1), written)
+    run.shared["key_plan"]["verification"] = "Verified."
+    assert "Verified." in key_restore.plan_text(run.context(), 14, "Verified.", {})
+    assert ("Verified." in summarized(run.context())["changes"]) == bool(written)
 
 
 @pytest.mark.parametrize(

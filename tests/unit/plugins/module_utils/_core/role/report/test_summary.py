@@ -139,8 +139,9 @@ def test_restore():
     run.plan["restore"] = ["n1"]
     run.shared.update(BACKUP)
     assert all(word in text(run, restored=RESTORED) for word in ("c2", "/old.db", "/backups/1.db"))
-    source = {**run.shared["snapshot"], "host": "h2", "replay": {"host": "h3", "last_index": 1197}}
-    assert all(word in text(run, restored=RESTORED, snapshot=source) for word in ("h2", "1197", "h3"))
+    replay = {"host": "h3", "last_index": 1197, "verification": "Verified to 1190."}
+    source = {**run.shared["snapshot"], "host": "h2", "replay": replay}
+    assert all(word in text(run, restored=RESTORED, snapshot=source) for word in ("h2", "1197", "h3", "1190"))
     assert "quorum.etcd.maintain" not in text(run, restored=RESTORED)
     assert "quorum.etcd.maintain" in text(run, restored=RESTORED, snapshot={**source, "database_size": 2**31})
 
