@@ -43,7 +43,7 @@ NOT_TESTED_ON_FOREIGN = """
     invalid_variable inventory_differs binary_unavailable strategy_unsupported verification_failed job_failed
     encryption_failed identity_unusable wal_incomplete wal_mismatch entry_not_committed
     already_restored quota_exceeded keys_differ no_keys_selected other_cluster_backup
-    would_be_garbage_collected deletion_in_progress misspelled_variable
+    would_be_garbage_collected deletion_in_progress misspelled_variable replay_differs
 """
 
 

@@ -9,6 +9,7 @@ each test prints its outcomes.
 
 from __future__ import annotations
 
+import itertools
 import os
 from collections import Counter
 
@@ -39,7 +40,7 @@ class Experiment:
         self.others = self.client.watch(cluster.members[0])
         self.offsite = folder / "offsite"
         self.hosts = []
-        # The first entry of a transaction that only the client's member has rejected.
+        # The first entry that the client's member has not applied as a replay does.
         self.diverges_at = None
         self.outcomes = Counter()
         self.offsite.mkdir()
@@ -49,17 +50,15 @@ class Experiment:
             connection = {**cluster.connection, "endpoints": [member.client_url]}
             self.hosts.append(ArchivingHost(folder / member.name, connection, member.data_dir, offsite_command=command))
 
-    def run(self, rejects, upgrades):
+    def run(self, diverges, upgrades):
         """Sends the requests, with the jobs and the two optional events at random moments."""
         self.client.put()
         self.archive()
-        rejection, upgrade = sorted(self.draw.sample(range(REQUESTS), 2), reverse=len(self.hosts) > 1)
+        divergence, upgrade = sorted(self.draw.sample(range(REQUESTS), 2), reverse=len(self.hosts) > 1)
         for number in range(REQUESTS):
             self.client.send_any()
-            if rejects and number == rejection:
-                if releases.numbers(self.version) < (3, 7):
-                    self.diverges_at = self.client.member.status()["index"] + 1
-                self.client.put_with_rejected_read()
+            if diverges and number == divergence:
+                self.diverge()
             if upgrades and number == upgrade:
                 self.upgrade()
             event = self.draw.random()
@@ -68,6 +67,16 @@ class Experiment:
             elif event < 0.13 and not self.has_diverged_members:
                 self.draw.choice(self.hosts).back_up()
         self.archive()
+
+    def diverge(self):
+        """Gives the client's member a state that its log does not determine, except in a 3.7 cluster of three."""
+        index = self.client.member.status()["index"] + 1
+        self.client.put_with_rejected_read()
+        if releases.numbers(self.version) < (3, 7):
+            self.diverges_at = index
+        elif len(self.hosts) == 1:
+            self.diverges_at = index + 1
+            self.client.put_twice()
 
     @property
     def has_diverged_members(self):
@@ -142,27 +151,34 @@ class Experiment:
         return "UNVERIFIED AND DIFFERENT"
 
 
-def outcomes_of(version, size, seed, folder, rejects, upgrades):
+def outcomes_of(version, size, seed, folder, diverges, upgrades):
     with Cluster(size, version=version, auth=seed % 2 == 1, timing="default", flags={"bcrypt_cost": 4}) as cluster:
         experiment = Experiment(cluster, folder, seed)
-        experiment.run(rejects, upgrades)
+        experiment.run(diverges, upgrades)
         experiment.restore_all()
     return experiment.outcomes
 
 
-@pytest.mark.parametrize("seed", SEEDS)
-@pytest.mark.parametrize("size", [1, 3])
-@pytest.mark.parametrize("version", one_of_each_minor("3.4"))
-def test_every_restore_equals_the_cluster_or_is_refused(version, size, seed, tmp_path):
-    variant = seed // 2 + size // 2 + 2 * releases.numbers(version)[1]
-    outcomes = outcomes_of(version, size, seed, tmp_path, rejects=variant % 2 == 0, upgrades=variant % 4 > 1)
+def cases():
+    """Four consecutive seeds have all combinations of authentication and divergence, and eight also of an upgrade."""
+    for version, size, seed in itertools.product(one_of_each_minor("3.4"), (1, 3), SEEDS):
+        variant = seed // 2 + size // 2 + 2 * (releases.numbers(version)[1] + 1)
+        upgrades = variant % 4 > 1
+        marks = [pytest.mark.several_releases] if upgrades else []
+        yield pytest.param(version, size, seed, variant % 2 == 0, upgrades, marks=marks, id=f"{version}-{size}-{seed}")
+
+
+@pytest.mark.parametrize(("version", "size", "seed", "diverges", "upgrades"), list(cases()))
+def test_every_restore_equals_the_cluster_or_is_refused(version, size, seed, diverges, upgrades, tmp_path):
+    outcomes = outcomes_of(version, size, seed, tmp_path, diverges, upgrades)
 
     print(*(f"outcome: {count} {name}" for name, count in outcomes.items()), sep="\n")
     assert outcomes.total() >= 2
 
 
-def test_without_the_comparison_a_restore_differs(tmp_path, monkeypatch):
+@pytest.mark.parametrize("version", one_of_each_minor("3.6"))
+def test_without_the_comparison_a_restore_differs(version, tmp_path, monkeypatch):
     monkeypatch.setattr(comparison.Original, "stops", lambda _self: [])
 
     with pytest.raises(AssertionError, match=r"Restored\("):
-        outcomes_of("3.6", 1, 0, tmp_path, rejects=True, upgrades=False)
+        outcomes_of(version, 1, 0, tmp_path, diverges=True, upgrades=False)

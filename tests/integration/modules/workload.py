@@ -8,11 +8,16 @@ from __future__ import annotations
 import base64
 import contextlib
 import random
+import struct
 import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import Database
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import decode, read_varint
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import open_database
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import (
+    database_path,
+    open_database,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import edit_database
 
 from etcd_testbed.gateway import GatewayError
 from tests.integration.modules.test_point_in_time import contents
@@ -154,6 +159,16 @@ class Workload(Observer):
         revision = self.draw.choice([self.state.revision + 1000, *([1] if self.compacted > 1 else [])])
         read = {"request_range": {"key": text("a/0"), "revision": revision}}
         assert self.call("/kv/txn", {"success": [put(key or self.draw.choice(KEYS), self._value()), read]}) is None
+
+    def put_twice(self):
+        """Makes the member apply a put again after a restart, as after a crash that has lost its Raft index."""
+        self.put()
+        stored = struct.pack(">Q", max(self.states) - 1)
+        self.member.stop()
+        with edit_database(database_path(str(self.member.data_dir))) as database:
+            database.replace(b"meta", {**database.values(b"meta"), b"consistent_index": stored})
+        self.member.restart()
+        self.put()
 
     def grant_lease(self):
         self.call("/lease/grant", {"ID": self.draw.randint(1, 4), "TTL": 3600})
