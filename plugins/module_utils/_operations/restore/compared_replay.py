@@ -10,6 +10,7 @@ import os
 import shutil
 import typing as t
 
+from ..._client.errors import EtcdError
 from ..._core.backup.point_in_time import replay_differs
 from ..._core.refusals.refusal import REPLAY_DIFFERS
 from ..backup.staging import require_room
@@ -49,7 +50,14 @@ class ComparedReplay:
         reached = verified = start
         warnings = []
         for stop in stops:
-            verdict = self._advance(self._copy, reached, stop)
+            try:
+                verdict = self._advance(self._copy, reached, stop)
+            except EtcdError as error:
+                # After a shift, a logged compaction may lose keys, and etcd exits when it reads them.
+                found, difference = self._bisect(path, start, stop)
+                if not difference or REPLAY_DIFFERS in accept:
+                    raise
+                raise Refused(replay_differs(difference, max(verified, found), accept)) from error
             if verdict == UNKNOWN and stop == last_index:
                 # A later checkpoint verifies nothing, because the keys that differ may have been overwritten by then.
                 verdict = Verdict(self._look_ahead(stop).difference)
@@ -58,8 +66,8 @@ class ComparedReplay:
                 warnings.append(f"The replay differs from the original cluster. {verdict.difference}.")
                 break
             if verdict.difference:
-                verified = max(verified, self._bisect(path, start, stop))
-                raise Refused(replay_differs(verdict.difference, verified, accept))
+                found, _difference = self._bisect(path, start, stop)
+                raise Refused(replay_differs(verdict.difference, max(verified, found), accept))
             if verdict.is_verified:
                 verified = stop
         apply_entries(self._program, self._source, self._copy, reached, last_index)
@@ -76,7 +84,7 @@ class ComparedReplay:
         later = [index for index in self._original.checkpoint_indexes if index > reached]
         copy = f"{self._copy}.ahead"
         try:
-            with contextlib.suppress(Refused, Unreadable):
+            with contextlib.suppress(Refused, Unreadable, EtcdError):
                 if later:
                     _copy_with_room(database_path(self._copy), copy)
                     return self._advance(copy, reached, later[0])
@@ -84,23 +92,32 @@ class ComparedReplay:
         finally:
             shutil.rmtree(copy, ignore_errors=True)
 
-    def _bisect(self, path: str, start: int, differing: int) -> int:
-        """Returns the last entry before `differing` that is verified. Consumes `path`, which ends with `start`."""
+    def _bisect(self, path: str, start: int, differing: int) -> tuple[int, str]:
+        """Returns the last entry before `differing` that is verified, and the first difference that it has seen.
+
+        Consumes the database file `path`, which ends with the entry `start`.
+        """
         verified = start
+        difference = ""
         while differing - start > 1 and os.path.exists(path):
             # Unlike the entries between them, checkpoints can always be compared.
             indexes = [index for index in self._original.checkpoint_indexes if start < index < differing]
             middle = indexes[len(indexes) // 2] if indexes else (start + differing) // 2
             self._begin_with(path, keeps_file=True)
-            verdict = self._advance(self._copy, start, middle)
+            try:
+                verdict = self._advance(self._copy, start, middle)
+            except EtcdError:
+                differing = middle
+                continue
             if verdict.difference:
                 differing = middle
+                difference = verdict.difference
                 continue
             os.replace(database_path(self._copy), path)
             start = middle
             if verdict.is_verified:
                 verified = middle
-        return verified
+        return verified, difference
 
     def _begin_with(self, path: str, keeps_file: bool) -> None:
         """Replaces the data directory with one that has the database at `path`. Keeps the file if there is room."""

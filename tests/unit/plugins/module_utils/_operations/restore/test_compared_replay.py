@@ -14,6 +14,7 @@ import struct
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import Base, Header
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import bundle
@@ -81,9 +82,11 @@ def write_bundle(folder, ends, unrecorded, **original):
 def replay(tmp_path, monkeypatch):
     """Returns "ok", "warned" or the code of a refusal, and a list with the last verified entry."""
 
-    def run(original=None, replayed=None, until=LAST, ends=(5, 9, LAST), unrecorded=(), **request):
+    def run(original=None, replayed=None, until=LAST, ends=(5, 9, LAST), unrecorded=(), exits_at=LAST + 1, **request):
         def apply_entries(_program, _source, copy, start, last_index):
             assert raft_index_of(database_path(copy)) == start
+            if last_index >= exits_at:
+                raise EtcdError("server_error", "etcd has exited")
             write_database(database_path(copy), last_index, **(replayed or {}))
 
         monkeypatch.setattr(compared_replay, "apply_entries", apply_entries)
@@ -122,6 +125,16 @@ def test_two_differences_that_keep_the_revision_are_refused(replay):
 
 def test_other_leases_are_refused(replay):
     assert replay({"leases": [1]}, {"leases": [2]}, ends=[LAST])[0] == "replay_differs"
+
+
+def test_a_difference_is_located_if_it_makes_etcd_exit_later(replay):
+    assert replay({"rejected": [7]}, exits_at=9) == ("replay_differs", [6])
+
+
+@pytest.mark.parametrize(("rejected", "accept"), [([], []), ([10], []), ([7], ["replay_differs"])])
+def test_a_failure_of_etcd_is_otherwise_an_error(replay, rejected, accept):
+    with pytest.raises(EtcdError):
+        replay({"rejected": rejected}, exits_at=9, accept=accept)
 
 
 def test_an_accepted_difference_gives_the_whole_replay_with_a_warning(replay):
