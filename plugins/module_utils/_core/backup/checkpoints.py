@@ -67,13 +67,14 @@ _NONE = Version(0, 0, DELETED)
 class NewestVersions:
     """The newest version of each key that was written after the revision `start`, up to `end`.
 
-    Versions up to `compacted` may be missing, if they are deletions or were superseded by then. `following` is the
-    first version after `end`, if any.
+    Versions after `read_until`, up to `compacted`, may be missing if they are deletions or were superseded by then.
+    `following` is the first version after `end`, if any.
     """
 
     def __init__(self, start: int, end: int, all_changes: t.Iterable[Changes]) -> None:
         self.start = start
         self.end = end
+        self.read_until = 0
         self.compacted = 0
         self.following: Version | None = None
         self.by_key: dict[int, Version] = {}
@@ -87,6 +88,7 @@ class NewestVersions:
             self.by_key.clear()
             self.start = self._reached = changes.since
         if changes.checkpoint.compacted > self._reached:
+            self.read_until = self._reached
             self.compacted = changes.checkpoint.compacted
         for version in changes.unpacked():
             if version.revision > self.end:
@@ -137,8 +139,8 @@ def _differs(key: int, original: NewestVersions, replayed: NewestVersions) -> bo
     if actual.revision > expected.revision:
         may_be_removed = actual.record == DELETED or not original.is_complete
         return not (may_be_removed and actual.revision <= original.compacted)
-    # The original may have compacted the key's deletion before its changes were read.
-    may_be_deleted = expected.record == DELETED or expected.revision < original.compacted
+    # A put that was read before a compaction may have been deleted unseen. One that was read after it was not.
+    may_be_deleted = expected.record == DELETED or expected.revision <= original.read_until
     return not (actual is _NONE and may_be_deleted and expected.revision <= replayed.compacted)
 
 

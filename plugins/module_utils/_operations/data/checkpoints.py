@@ -13,9 +13,9 @@ import itertools
 import typing as t
 import zlib
 
-from ..._core.backup.checkpoints import DELETED, VERSION, Changes, Checkpoint
+from ..._core.backup.checkpoints import DELETED, VERSION, Changes, Checkpoint, Version
 from ..._core.state.versions import minor_of
-from ..._formats.bbolt.database import InvalidDatabase
+from ..._formats.bbolt.database import InvalidDatabase, ReadAt
 from ..._formats.bbolt.database_content import DatabaseContent, read_content
 from ..._formats.bbolt.database_pages import Database
 from ..._formats.bbolt.key_digests import DatabaseKeepsChanging, read_between_commits, read_records
@@ -55,21 +55,42 @@ def read_checkpoint(path: str) -> Checkpoint | None:
 
 def read_changes(path: str, since: int, checkpoint: Checkpoint) -> Changes | None:
     """Returns the versions in a database file between the revision `since` and a checkpoint; None if unreadable."""
-    versions = bytearray()
     try:
         with open_database(path) as (read_at, _size, _in_use):
-            for revision_key, record in read_records(read_at, since, checkpoint.revision):
-                size, start = read_varint(record, 1)
-                versions += VERSION.pack(
-                    int.from_bytes(revision_key[:8], "big"),
-                    key_digest(record[start : start + size]),
-                    DELETED if len(revision_key) == _TOMBSTONE_SIZE else zlib.crc32(record) or 1,
-                )
+            versions = _packed(_read_versions(read_at, since, checkpoint.revision))
             # etcd may have started a compaction meanwhile.
-            compacted = read_between_commits(read_at, lambda _database: read_content(read_at)).compacted_revision
+            content = read_between_commits(read_at, lambda _database: read_content(read_at))
+            changes = Changes(since, checkpoint._replace(compacted=content.compacted_revision or 0), versions)
+            return _without_compacted_puts(read_at, changes)
     except _UNREADABLE:
         return None
-    return Changes(since, checkpoint._replace(compacted=compacted or 0), bytes(versions))
+
+
+def _read_versions(read_at: ReadAt, since: int, revision: int) -> t.Iterator[Version]:
+    for revision_key, record in read_records(read_at, since, revision):
+        size, start = read_varint(record, 1)
+        yield Version(
+            revision=int.from_bytes(revision_key[:8], "big"),
+            key=key_digest(record[start : start + size]),
+            record=DELETED if len(revision_key) == _TOMBSTONE_SIZE else zlib.crc32(record) or 1,
+        )
+
+
+def _without_compacted_puts(read_at: ReadAt, changes: Changes) -> Changes:
+    """Drops the puts that a running compaction has removed since they were read. Their deletions may be missing."""
+    compacted = min(changes.checkpoint.compacted, changes.checkpoint.revision)
+    if compacted <= changes.since:
+        return changes
+    remaining = set(_read_versions(read_at, changes.since, compacted))
+    kept = (one for one in changes.unpacked() if one.revision > compacted or one.record == DELETED or one in remaining)
+    return changes._replace(versions=_packed(kept))
+
+
+def _packed(versions: t.Iterable[Version]) -> bytes:
+    packed = bytearray()
+    for version in versions:
+        packed += VERSION.pack(*version)
+    return bytes(packed)
 
 
 def key_digest(key: bytes) -> int:

@@ -85,6 +85,9 @@ def test_a_compaction_matters_only_if_it_precedes_the_reading_of_a_version(compa
     assert NewestVersions(0, end, all_changes).is_complete == is_complete
 
 
+READ_BEFORE_COMPACTION = NewestVersions(0, 10, [changes((5, A, 1), revision=5), changes(since=5, compacted=7)])
+
+
 @pytest.mark.parametrize(
     ("original", "replayed", "differs"),
     [
@@ -102,7 +105,8 @@ def test_a_compaction_matters_only_if_it_precedes_the_reading_of_a_version(compa
         pytest.param(newest(compacted=9, end=8), newest((5, A, 1), end=8), False, id="a put was superseded later"),
         pytest.param(newest((5, A, DELETED)), newest(compacted=6), False, id="the replay compacted a deletion"),
         pytest.param(newest((5, A, 1)), newest(compacted=6), True, id="the replay lost a put to a compaction"),
-        pytest.param(newest((5, A, 1), compacted=7), newest(compacted=7), False, id="both compacted a deletion"),
+        pytest.param(newest((5, A, 1), compacted=7), newest(compacted=7), True, id="only the original kept a put"),
+        pytest.param(READ_BEFORE_COMPACTION, newest(compacted=7), False, id="both compacted a deletion"),
     ],
 )
 def test_only_compactions_explain_other_versions(original, replayed, differs):

@@ -10,6 +10,7 @@ import struct
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.checkpoints import DELETED
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import checkpoints
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.checkpoints import (
     key_digest,
     read_changes,
@@ -83,6 +84,14 @@ def test_the_versions_are_those_of_release_0_7_0(database):
 def test_the_digests_have_only_what_is_equal_on_all_members(database, buckets, changed):
     before, after = read_checkpoint(database())._asdict(), read_checkpoint(database(**buckets))._asdict()
     assert [name for name in before if before[name] != after[name]] == changed
+
+
+def test_a_put_is_dropped_if_a_running_compaction_removes_its_deletion(database, monkeypatch):
+    path = database(meta=[*BUCKETS["meta"][:2], (b"scheduledCompactRev", revision_key(4))])
+    deleted_put, put, _deletion, later_put = BUCKETS["key"]
+    readings = iter([[deleted_put, put, later_put], [put]])
+    monkeypatch.setattr(checkpoints, "read_records", lambda *_arguments: next(readings))
+    assert [version.revision for version in read_changes(path, 1, read_checkpoint(path)).unpacked()] == [3, 5]
 
 
 def test_the_leases_of_etcd_3_4_are_unknown(database):
