@@ -8,6 +8,7 @@ Both histories have the same IDs, and overlapping indexes. Only the times of the
 
 from __future__ import annotations
 
+import math
 import typing as t
 
 from .increments import Header
@@ -17,40 +18,29 @@ _NAMED_FILES = 50
 
 
 class Conflict(t.NamedTuple):
-    """Two increments with different writes at the same index. `used` is in the chain that continues the backup."""
+    """An increment, `rival`, whose history is not that of a chain.
 
-    used: Header
-    other: Header
+    `used` is the chain's first increment that it contradicts, or None if it contradicts the backup itself.
+    """
 
-    @property
-    def is_fork(self) -> bool:
-        """Whether `other` may descend from the backup, unlike the files of an earlier or a new cluster with its IDs."""
-        base = self.used.base
-        other = self.other
-        if other.base == base:
-            return True
-        has_started_again = other.base.finished_at > base.finished_at and other.base.raft_index < base.raft_index
-        return (
-            other.cluster_id == self.used.cluster_id and other.not_after >= base.finished_at and not has_started_again
-        )
+    used: Header | None
+    rival: Header
 
 
 class Fork(t.NamedTuple):
-    """The increments of a chain from the first that is contradicted, and those of the other histories."""
+    """The increments of a chain from the first that is contradicted, and the conflicts with the other histories."""
 
     own: t.Sequence[Header]
-    others: t.Sequence[Header]
+    conflicts: t.Sequence[Conflict]
 
     @property
-    def began_at(self) -> float:
-        """The Unix time at which the first increment of the chain's own history was saved."""
-        return min((header.not_after for header in self.own), default=0)
+    def others(self) -> list[Header]:
+        return [conflict.rival for conflict in self.conflicts]
 
     @property
     def newer(self) -> list[Header]:
-        """The increments of the other histories that were not saved before the chain's own history began."""
-        began_at = self.began_at
-        return [header for header in self.others if header.not_after >= began_at]
+        """The increments of the other histories that were not saved before the chain parted from them."""
+        return [rival for used, rival in self.conflicts if used is None or rival.not_after >= used.not_after]
 
     @property
     def is_resolved(self) -> bool:
@@ -58,64 +48,83 @@ class Fork(t.NamedTuple):
         return not self.newer and not any(header.clock_stepped_back for header in (*self.own, *self.others))
 
     @property
-    def is_undecided(self) -> bool:
-        """Whether two histories continue the same backup, and the files do not show which one was abandoned."""
-        bases = {header.base for header in self.own}
-        return not self.is_resolved and any(header.base in bases for header in self.others)
-
-    def with_later(self, later: t.Iterable[Header]) -> Fork:
-        """Returns the fork with those increments after the chain's end that precede its history or continue another."""
-        others = list(self.others)
-        digests = {header.last_digest for header in others}
-        began_at = self.began_at
-        for header in later:
-            if header.not_after < began_at or header.previous_digest in digests:
-                others.append(header)
-                digests.add(header.last_digest)
-        return self._replace(others=others)
+    def first_end(self) -> int:
+        """The last entry of the first increment that is not known to be in both histories."""
+        return min(header.last for header in (*self.own, *self.others))
 
     @property
     def text(self) -> str:
         """A clause that names both histories, and the abandoned one if that is known."""
         if self.is_resolved:
             return f"the cluster has abandoned {_span(self.others)}, and continued with {_span(self.own)}"
-        if not self.own:
-            return f"this backup is of a history that the cluster has abandoned for {_files(self.others)}"
-        return f"the increments have two histories: {_files(self.own)}, and {_files(self.others)}"
+        if self.own:
+            return f"the increments have two histories: {_files(self.own)}, and {_files(self.others)}"
+        return f"this backup does not fit {_files(self.others)}"
 
 
-def fork_of(chain: t.Sequence[Header], conflicts: t.Iterable[Conflict], forked: t.Iterable[Header] = ()) -> Fork | None:
+def fork_of(chain: t.Sequence[Header], conflicts: t.Iterable[Conflict], later: t.Iterable[Header] = ()) -> Fork | None:
     """Returns the fork that the conflicts show in a chain of increments, if any.
 
-    `forked` are increments that are already known to follow a fork.
+    `later` are the increments after the chain's end. They belong to another history if they continue one, or if they
+    were saved before the chain's own began.
     """
-    used = set(chain)
-    forks = [conflict for conflict in conflicts if conflict.used in used and conflict.is_fork]
-    if not forks:
+    traced: dict[Header, Header | None] = {rival: used for used, rival in conflicts}
+    if not traced:
         return None
-    earliest = {conflict.other.member_id: conflict for conflict in sorted(forks, key=lambda fork: -fork.other.first)}
-    first_index = min(_first_forked_index(chain, conflict) for conflict in earliest.values())
+    newest = max(filter(None, traced.values()), key=lambda used: used.not_after, default=None)
+    parted_at: dict[str, Header | None] = {}
+    for header in sorted({*traced, *later}, key=lambda header: header.name):
+        if header.previous_digest in parted_at:
+            traced[header] = parted_at[header.previous_digest]
+        elif newest and header.not_after < newest.not_after:
+            traced.setdefault(header, newest)
+        if header in traced:
+            parted_at[header.last_digest] = traced[header]
+    first_index = min(used.last if used else 0 for used in traced.values())
     own = [header for header in chain if header.last >= first_index]
-    others = dict.fromkeys([*(conflict.other for conflict in forks), *forked])
-    return Fork(own, [header for header in others if header not in used])
+    return Fork(own, [Conflict(used, rival) for rival, used in traced.items()])
 
 
-def _first_forked_index(chain: t.Sequence[Header], conflict: Conflict) -> int:
-    """Returns the end of the chain's first increment that is contradicted, or that its member has saved again."""
-    used, other = conflict
-    repeated = (header.last for header in chain if header.last >= other.first and header.member_id == other.member_id)
-    return min(used.last, next(repeated, used.last))
+def of_same_cluster(headers: t.Sequence[Header], chain: t.Sequence[Header], start: int, taken_at: float) -> set[Header]:
+    """Returns the increments without those of an earlier or a later cluster that has the same IDs.
+
+    The chain continues a backup that ends with the entry `start`, and was taken in the second `taken_at`.
+    """
+    seen_at = taken_at + 1
+    if chain:
+        taken_at = max(taken_at, chain[0].base.finished_at)
+        seen_at = chain[0].not_after
+    lowest = min([start, *(header.base.raft_index for header in headers if header.base.finished_at <= seen_at)])
+    # A cluster that was created again, or restored with etcdutl, counts its entries from the start, after a gap.
+    after_gap = (header.base for header in headers if not header.previous_digest)
+    restarts = (base.finished_at for base in after_gap if base.finished_at > seen_at and base.raft_index <= lowest)
+    ended_at = min(restarts, default=math.inf)
+    bases = {header.base for header in chain}
+    return {
+        header
+        for header in headers
+        if header.base in bases or (header.not_after >= taken_at and header.base.finished_at < ended_at)
+    }
+
+
+def latest_backups(headers: t.Iterable[Header]) -> set[str]:
+    """Returns the backup for which each member has saved its latest increment.
+
+    A backup with a later name may be of a history that the member has abandoned.
+    """
+    in_order = sorted(headers, key=lambda header: (header.not_after, header.base.finished_at))
+    return set({header.member_id: header.base.name for header in in_order}.values())
 
 
 def _span(headers: t.Sequence[Header]) -> str:
-    """Returns the entries and the period of a history's increments, and the name of the last."""
+    """Returns the period of a history's increments, and the name of the last."""
     last = max(headers, key=lambda header: header.not_after)
     period = period_text(min(header.not_after for header in headers), last.not_after)
     return f"the history that ends with {last.name.text}, saved {period}"
 
 
 def _files(headers: t.Sequence[Header]) -> str:
-    """Returns the entries and the period of a history's increments, and their names."""
+    """Returns the period of a history's increments, and their names."""
     names = sorted({header.name.text for header in headers})
     more = f" and {len(names) - _NAMED_FILES} more" if len(names) > _NAMED_FILES else ""
     return f"{_span(headers)} ({', '.join(names[:_NAMED_FILES])}{more})"

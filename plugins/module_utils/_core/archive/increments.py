@@ -13,11 +13,13 @@ import re
 import typing as t
 
 from ..backup.checkpoints import Checkpoint
+from ..state.times import unix_time
 
 # An off-site command may add a prefix.
 _NAME = re.compile(
     r"(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ(?:_\d+)?)\.([0-9a-f]{1,16})\.(\d{1,20})-(\d{1,20})\.increment(?:\.age)?\Z"
 )
+_TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\dZ)")
 
 
 class Name(t.NamedTuple):
@@ -87,6 +89,15 @@ def parse_name(file_name: str) -> Name | None:
     if not match:
         return None
     return Name(match[1], match[2], int(match[3]), int(match[4]))
+
+
+def time_in_name(file_name: str) -> float:
+    """Returns the Unix time after which a backup's file is named, or 0 if it has another name."""
+    match = _TIME.search(file_name)
+    try:
+        return unix_time(":".join(match.groups())) if match else 0
+    except ValueError:
+        return 0
 
 
 def last_reachable(start: int, names: t.Iterable[Name]) -> int:

@@ -8,8 +8,11 @@ from __future__ import annotations
 import bisect
 import itertools
 import typing as t
+from collections import Counter
 
-from .increments import Header, Name
+from .increments import Header, Name, time_in_name
+
+_EARLIER_INCREMENTS = 20
 
 
 class Wanted(t.NamedTuple):
@@ -26,6 +29,8 @@ class Selection:
 
     def __init__(self, wanted: Wanted, names: t.Iterable[Name]) -> None:
         self._wanted = wanted
+        # An off-site command copies no metadata record.
+        self.taken_at = wanted.taken_at or time_in_name(wanted.file_name)
         self._series: dict[tuple[str, str], list[Name]] = {}
         for name in sorted(names, key=lambda name: name.last):
             self._series.setdefault(name.series, []).append(name)
@@ -59,19 +64,26 @@ class Selection:
         # The shortest increment has the most exact times.
         return sorted(candidates, key=lambda name: (name.last, name))
 
-    def repeated(self, start: int) -> t.Iterator[tuple[Name, Name]]:
-        """Yields pairs of a member's increments with the same first entry, up to `start`, the shorter one first."""
-        for (_backup, member_id), names in self._series.items():
-            shortest: dict[int, Name] = {}
-            for name in names:
-                is_earlier = name.first <= start and member_id in self._wanted.member_ids
-                if is_earlier and shortest.setdefault(name.first, name) != name:
-                    yield shortest[name.first], name
+    def earlier(self, start: int) -> t.Iterator[Name]:
+        """Yields those of the members' increments up to the entry `start` that may show a fork.
 
-    def preceding(self, name: Name, count: int) -> list[Name]:
-        """Returns up to `count` increments: the named one and those before it in its series, the latest first."""
-        names = self._series[name.series]
-        return names[names.index(name) :: -1][:count]
+        They are the first and the last of each series, and any that overlap. Reading all would take too long.
+        """
+        for series, names in self._series.items():
+            if series[1] not in self._wanted.member_ids:
+                continue
+            count = bisect.bisect_right(self._ends[series], start)
+            firsts = Counter(name.first for name in names)
+            for position, name in enumerate(names[:count]):
+                if not 0 < position < count - _EARLIER_INCREMENTS or firsts[name.first] > 1:
+                    yield name
+
+    def preceding(self, name: Name) -> list[Name]:
+        """Returns the increments that end directly before the named one in its series."""
+        ends = self._ends[name.series]
+        return self._series[name.series][
+            bisect.bisect_left(ends, name.first - 1) : bisect.bisect_left(ends, name.first)
+        ]
 
     def beyond(self, reached: int) -> t.Iterator[list[Name]]:
         """Yields, for each series that has any, the increments that end after the entry `reached`, the oldest first."""
@@ -79,6 +91,11 @@ class Selection:
             later = names[bisect.bisect_right(self._ends[series], reached) :]
             if later:
                 yield later
+
+    def is_of_cluster(self, header: Header, end: Header | None) -> bool:
+        """Returns whether an increment has the IDs of the restored cluster. `end` is the last used one, if any."""
+        cluster_id = end.cluster_id if end else self._wanted.cluster_id
+        return header.cluster_id == cluster_id if cluster_id else header.member_id in self._wanted.member_ids
 
     def shows_gap(self, name: Name, header: Header | None, end: Header | None) -> bool:
         """Returns whether an increment that the restore does not use has later writes of the restored cluster.
@@ -93,7 +110,7 @@ class Selection:
             cluster_id = end.cluster_id
         else:
             backup_name = self._wanted.file_name
-            backup_time = self._wanted.taken_at
+            backup_time = self.taken_at
             cluster_id = self._wanted.cluster_id
         is_of_member = name.member_id in self._wanted.member_ids
         if header is None:

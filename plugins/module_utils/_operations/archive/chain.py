@@ -9,12 +9,12 @@ Consecutive increments must have the same write at the index where they meet, so
 from __future__ import annotations
 
 import contextlib
+import itertools
 import math
 import os
 import typing as t
 from collections import deque
 
-from ..._core.archive.forks import Conflict
 from ..._core.archive.increments import Header, Name
 from ..._core.archive.selection import Selection, Wanted
 from ..._core.archive.target import target_time
@@ -49,36 +49,57 @@ class Request(t.NamedTuple):
 class Chain:
     """A chain of verified increments that starts at a backup, and ends with the entry `reached`.
 
-    `conflicts` has the intact increments that contradict it, and `problems` says why no increment continues it.
+    `problems` says why no increment continues it.
     """
 
     def __init__(self, request: Request, found: FoundIncrements, selection: Selection, bundle_path: str) -> None:
         self.ending = read_ending(request.snapshot)
-        self.timeline = Timeline(self.ending.raft_index, target_time(request.until))
-        self.reached = self.ending.raft_index
+        self.start = self.ending.raft_index
+        self.timeline = Timeline(self.start, target_time(request.until))
+        self.reached = self.start
         self.headers: list[Header] = []
-        self.conflicts: list[Conflict] = []
         self.problems: deque[str] = deque(maxlen=_SHOWN_PROBLEMS)
         self._request = request
         self._found = found
         self._selection = selection
         self._bundle_path = bundle_path
 
-    def follow(self, preferred: t.Collection[Header] = (), before: float = math.inf) -> Chain:
-        """Builds the chain and its bundle from the increments that end `before` an entry, the `preferred` first."""
-        preferred_names = {header.name for header in preferred}
+    def follow(
+        self, preferred: t.Collection[Header] = (), starts: t.Sequence[Name] = (), before: float = math.inf
+    ) -> Chain:
+        """Builds the chain and its bundle from the increments that end `before` an entry.
+
+        Where it has a choice, it takes the latest of the `preferred` increments, or else the shortest one. It may
+        begin with one of `starts`, even if the backup has its own increments.
+        """
+        saved_at = {self._found.path_of(header): header.not_after for header in preferred}
         remove(self._bundle_path)
         with create_private_file(self._bundle_path) as output:
             while True:
-                find = self._selection.candidates if self.headers else self._selection.first_candidates
-                names = [name for name in find(self.reached) if name.last < before]
-                if not self._add_one_of(sorted(names, key=lambda name: name not in preferred_names), output):
+                if self.headers:
+                    names = self._selection.candidates(self.reached)
+                else:
+                    names = list(dict.fromkeys([*self._selection.first_candidates(self.start), *starts]))
+                copies = [(name, path) for name in names if name.last < before for path in self._found.paths[name]]
+                copies.sort(key=lambda copy: -saved_at.get(copy[1], 0))
+                if not self._add_one_of(iter(copies), output):
                     return self
 
-    def _add_one_of(self, names: t.Iterable[Name], output: t.IO[bytes]) -> bool:
-        """Adds the first of these increments that continues the chain. Returns False if none does."""
+    def with_same_start(self, headers: t.Iterable[Header]) -> list[Name]:
+        """Returns those increments that continue the same write of the backup as the chain does. Raises Unusable."""
+        origin = self._last_write_of_backup(self.headers[0]) if self.headers else ""
+        firsts = (header for header in headers if header.name.has_entry(self.start + 1))
+        return [header.name for header in firsts if self._last_write_of_backup(header) == origin]
+
+    def _last_write_of_backup(self, header: Header) -> str:
+        """Returns the digest of the last write up to the backup's end, by an increment that has the next entry."""
+        with self._found.open_copy(header) as increment:
+            last = deque((entry for entry in increment.entries() if entry["Index"] <= self.start), maxlen=1)
+        return entry_digest(last[0]) if last else header.previous_digest or header.base.fingerprint
+
+    def _add_one_of(self, copies: t.Iterator[tuple[Name, str]], output: t.IO[bytes]) -> bool:
+        """Adds the first of these files that continues the chain. Returns False if none does."""
         self.problems.clear()
-        copies = iter([(name, path) for name in names for path in self._found.paths[name]])
         for name, path in copies:
             try:
                 with self._found.open(name, path) as (increment, file):
@@ -89,20 +110,19 @@ class Chain:
                 continue
             for other_name, other_path in copies:
                 if other_name.last == self.reached:
-                    self._compare_end(other_name, other_path, output)
+                    self._add_checkpoint(other_name, other_path, output)
             return True
         return False
 
-    def _compare_end(self, name: Name, path: str, output: t.IO[bytes]) -> None:
-        """Compares another increment that ends with the chain's last entry."""
+    def _add_checkpoint(self, name: Name, path: str, output: t.IO[bytes]) -> None:
+        """Appends another increment with the chain's last write, if its member had another revision there."""
         used = self.headers[-1]
         with contextlib.suppress(Unusable), self._found.open(name, path) as (increment, file):
-            other = increment.header
-            if other.last_digest != used.last_digest:
-                self.conflicts.append(Conflict(used, other))
-            elif other.checkpoint and (not used.checkpoint or other.checkpoint.revision != used.checkpoint.revision):
-                # The replay must be compared with this member too.
-                self._append(other, file, output)
+            header = increment.header
+            if header.last_digest != used.last_digest or not header.checkpoint:
+                return
+            if not used.checkpoint or header.checkpoint.revision != used.checkpoint.revision:
+                self._append(header, file, output)
 
     def _add(self, header: Header, file: t.IO[bytes], output: t.IO[bytes]) -> None:
         """Extends the chain by a verified increment, and appends its file to `output` if the restore needs it."""
@@ -124,30 +144,46 @@ class Chain:
         """Raises Unusable unless the increment continues the previous one or, if it is the first, the backup."""
         header = increment.header
         if not self.headers:
-            if not self._continues_backup(header):
+            if not self.continues_backup(header):
                 raise Unusable(f"{header.name.text} was saved for a backup with other writes")
         elif not continues(increment, self.headers[-1]):
-            # The first increment after a gap does not say what precedes it.
-            if header.previous_digest or header.first <= self.reached:
-                self.conflicts.append(Conflict(self.headers[-1], header))
             raise Unusable(f"{header.name.text} does not continue the writes of {self.headers[-1].name.text}")
 
-    def _continues_backup(self, header: Header) -> bool:
-        """Returns whether an increment's series has the same history as the backup to restore.
+    def continues_backup(self, header: Header) -> bool:
+        """Returns whether an increment has the same history as the backup to restore. Raises Unusable.
 
-        It has if its own backup ends with the same writes, or if its increments contain this backup's last put.
+        It has if its own backup ends with the same writes, or if it or a predecessor contains this backup's last put.
         """
+        if not self.has_terms_of_backup(header):
+            return False
         if header.base.fingerprint == self.ending.fingerprint:
             return True
-        return any(map(self.has_last_put, self._selection.preceding(header.name, _SEARCHED_INCREMENTS)))
+        return any(map(self._has_last_put, itertools.islice(self._with_predecessors(header), _SEARCHED_INCREMENTS)))
 
-    def has_last_put(self, name: Name) -> bool:
+    def has_terms_of_backup(self, header: Header) -> bool:
+        """Returns whether an increment's Raft terms agree with that of the backup, if known. Raises Unusable."""
+        term = self.ending.term
+        with self._found.open_copy(header) as increment:
+            return not term or all(
+                entry["Term"] <= term if entry["Index"] <= self.start else entry["Term"] >= term
+                for entry in increment.entries()
+            )
+
+    def _with_predecessors(self, header: Header | None) -> t.Iterator[Header]:
+        """Yields an increment, and then those of its series that it continues, the latest first."""
+        while header:
+            yield header
+            digest = header.previous_digest
+            earlier = itertools.chain.from_iterable(map(self._found.headers, self._selection.preceding(header.name)))
+            header = next((previous for previous in earlier if previous.last_digest == digest), None)
+
+    def _has_last_put(self, header: Header) -> bool:
         """Returns whether an increment has the last put of the backup. Raises Unusable."""
         if not self.ending.puts:
             return False
         last_put = min(self.ending.puts, key=lambda put: put.age)
-        with self._found.open(name) as (increment, _file):
-            earlier = (entry for entry in increment.entries() if entry["Index"] <= self.ending.raft_index)
+        with self._found.open_copy(header) as increment:
+            earlier = (entry for entry in increment.entries() if entry["Index"] <= self.start)
             return any(has_put(entry["Data"], last_put) for entry in earlier)
 
 

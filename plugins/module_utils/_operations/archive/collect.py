@@ -8,17 +8,17 @@ If they have forked, it takes the history that the cluster has continued, or els
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 
-from ..._core.archive.forks import Conflict, Fork, fork_of
+from ..._core.archive.forks import Fork, fork_of, latest_backups, of_same_cluster
 from ..._core.archive.increments import Header, Name
 from ..._core.archive.selection import Selection
 from ..._core.records.snapshots import ArchiveData
 from ..backup.encrypted import Identity
 from ..host.digest import file_digest
-from .chain import Chain, Request, continues
-from .found_increments import FoundIncrements, Unusable
+from .chain import Chain, Request
+from .conflicts import Conflicts
+from .found_increments import FoundIncrements
 
 __all__ = ["Request", "collect"]
 
@@ -30,8 +30,7 @@ def collect(request: Request, bundle_path: str, identity: Identity | None) -> tu
     Refused and OSError.
     """
     collector = _Collector(request, bundle_path, identity)
-    chain, fork = collector.choose_history()
-    return collector.describe(chain, fork), collector.warnings
+    return collector.choose_history(), collector.warnings
 
 
 class _Collector:
@@ -47,53 +46,64 @@ class _Collector:
     def _new_chain(self) -> Chain:
         return Chain(self._request, self._found, self._selection, self._bundle_path)
 
-    def choose_history(self) -> tuple[Chain, Fork | None]:
-        """Returns the chain to restore, which is in the bundle, and the fork that the increments show, if any."""
+    def choose_history(self) -> ArchiveData:
+        """Writes the chain to restore to the bundle, and describes it."""
         chain = self._new_chain().follow()
-        fork = fork_of(chain.headers, chain.conflicts)
-        while fork and fork.newer:
-            earlier = fork
-            reversed_conflicts = [Conflict(other, used) for used, other in chain.conflicts]
-            chain = self._new_chain().follow(preferred=earlier.newer)
-            fork = fork_of(chain.headers, [*chain.conflicts, *reversed_conflicts], (*earlier.own, *earlier.others))
-            if not fork or fork.began_at <= earlier.began_at:
-                break
-        if fork:
-            fork = fork.with_later(self._later_headers(chain))
-        if not fork or fork.is_resolved:
-            fork = self._earlier_fork(chain) or fork
-        if fork and fork.is_undecided:
-            chain = self._new_chain().follow(before=min(header.first for header in fork.others))
-        return chain, fork
+        fork = self._fork_of(chain)
+        if fork and fork.newer:
+            chain = self._new_chain().follow(fork.newer, chain.with_same_start(fork.newer))
+            fork = self._fork_of(chain)
+        if fork and not fork.is_resolved:
+            return self._end_before(fork.first_end, fork.text)
+        if not fork:
+            for used, name in self._unreadable_repeats(chain):
+                cause = f"{name.text} is unusable, and may be of a later history than {used.text}"
+                return self._end_before(min(used.last, name.last), cause)
+        return self._describe(chain, fork)
 
-    def _later_headers(self, chain: Chain) -> t.Iterator[Header]:
-        """Yields the headers of this cluster's intact increments that end after the chain."""
-        for series in self._selection.beyond(chain.reached):
-            for header in filter(None, map(self._found.header, series)):
-                if self._selection.shows_gap(header.name, header, chain.headers[-1]):
-                    yield header
+    def _end_before(self, index: int, cause: str) -> ArchiveData:
+        """Ends the chain before an entry whose history is in doubt, and describes that as a gap."""
+        archive = self._describe(self._new_chain().follow(before=index), None)
+        known_index = max(archive["known_index"], archive["last_index"] + 1)
+        return {**archive, "gap": cause, "is_ambiguous": True, "known_index": known_index, "later_backup": ""}
 
-    def _earlier_fork(self, chain: Chain) -> Fork | None:
-        """Returns the fork by which the cluster has left the history of the backup itself, if it has."""
-        ended_at = max(self._request.wanted.taken_at, chain.timeline.ends_at)
-        for shorter, longer in self._selection.repeated(chain.ending.raft_index):
-            first = self._found.header(shorter)
-            with contextlib.suppress(Unusable), self._found.open(longer) as (increment, _file):
-                if not first or continues(increment, first):
-                    continue
-                newer = max(first, increment.header, key=lambda header: header.not_after)
-                if 0 < ended_at < newer.not_after and not chain.has_last_put(newer.name):
-                    return Fork((), [newer])
-        return None
+    def _unreadable_repeats(self, chain: Chain) -> t.Iterator[tuple[Name, Name]]:
+        """Yields each increment of the chain for which its series has an unreadable one with the same first entry."""
+        used = {(header.name.series, header.first): header.name for header in chain.headers}
+        for name in sorted(self._found.paths, key=lambda name: name.first):
+            if (name.series, name.first) in used and not self._found.headers(name):
+                yield used[name.series, name.first], name
 
-    def describe(self, chain: Chain, fork: Fork | None) -> ArchiveData:
+    def _fork_of(self, chain: Chain) -> Fork | None:
+        """Compares a chain with the cluster's other increments. Warns of those of other clusters with its IDs."""
+        unused = self._unused_headers(chain)
+        conflicts = list(Conflicts(chain, self._found, self._selection).among(unused))
+        related = of_same_cluster(unused, chain.headers, chain.start, self._selection.taken_at)
+        for conflict in conflicts:
+            if conflict.rival not in related:
+                self._warn_of_series(conflict.rival.name)
+        later = [header for header in unused if header.last > chain.reached]
+        return fork_of(chain.headers, [conflict for conflict in conflicts if conflict.rival in related], later)
+
+    def _unused_headers(self, chain: Chain) -> list[Header]:
+        """Returns the headers of the cluster's intact increments that may contradict the chain."""
+        end = chain.headers[-1] if chain.headers else None
+        names = list(self._selection.earlier(chain.start))
+        for series in self._selection.beyond(chain.start):
+            # A directory may have the increments of many clusters.
+            if all(self._selection.is_of_cluster(header, end) for header in self._found.headers(series[-1])):
+                names += series
+        used = set(chain.headers)
+        headers = (header for name in names for header in self._found.headers(name))
+        return [header for header in headers if header not in used and self._selection.is_of_cluster(header, end)]
+
+    def _describe(self, chain: Chain, fork: Fork | None) -> ArchiveData:
         """Describes the chain of increments, and any gap between its end and later increments."""
         last = chain.headers[-1] if chain.headers else None
-        forked = {header.name for header in (*fork.own, *fork.others)} if fork else set()
+        forked = {header.name for header in fork.others} if fork else set()
         beyond = ([name for name in series if name not in forked] for series in self._selection.beyond(chain.reached))
         unreached = [series for series in beyond if series and self._shows_gap(series[-1], last)]
-        later_backups = {series[0].backup for series in unreached if not self._selection.is_own(series[0])}
-        archive: ArchiveData = {
+        return {
             "sha256": file_digest(self._bundle_path),
             "is_related": any(name.member_id in self._request.wanted.member_ids for name in self._found.paths),
             "count": len(chain.headers),
@@ -105,16 +115,17 @@ class _Collector:
             "moment": chain.timeline.moment,
             "gap": self._gap_text(chain) if unreached else "",
             "known_index": max((series[-1].last for series in unreached), default=chain.reached),
-            "later_backup": max(later_backups - {last.base.name if last else ""}, default=""),
-            "fork": fork.text if fork and fork.is_resolved else "",
+            "later_backup": self._later_backup(chain, unreached),
+            "fork": fork.text if fork else "",
             "is_ambiguous": False,
         }
-        if fork and not fork.is_resolved:
-            archive["gap"] = fork.text
-            archive["is_ambiguous"] = True
-            archive["known_index"] = max(archive["known_index"], chain.reached + 1)
-        self._warn_of_other_clusters(chain.conflicts)
-        return archive
+
+    def _later_backup(self, chain: Chain, unreached: t.Sequence[t.Sequence[Name]]) -> str:
+        """Returns the newest backup of the series after a gap, or an empty string if it may be abandoned."""
+        headers = [header for series in unreached for name in series for header in self._found.headers(name)]
+        backups = {header.base.name for header in headers if not self._selection.is_own(header.name)}
+        backups &= latest_backups([*chain.headers, *headers])
+        return max(backups - {header.base.name for header in chain.headers}, default="")
 
     def _gap_text(self, chain: Chain) -> str:
         """Returns why the chain does not reach the later increments."""
@@ -123,15 +134,10 @@ class _Collector:
 
     def _shows_gap(self, name: Name, last: Header | None) -> bool:
         """Returns whether an unused increment has later writes of this cluster. If it has not, adds a warning."""
-        if self._selection.shows_gap(name, self._found.header(name), last):
+        if self._selection.shows_gap(name, next(iter(self._found.headers(name)), None), last):
             return True
         self._warn_of_series(name)
         return False
-
-    def _warn_of_other_clusters(self, conflicts: t.Iterable[Conflict]) -> None:
-        for conflict in conflicts:
-            if not conflict.is_fork:
-                self._warn_of_series(conflict.other.name)
 
     def _warn_of_series(self, name: Name) -> None:
         warning = f"The increments {name.backup}.{name.member_id}.* do not continue this backup."

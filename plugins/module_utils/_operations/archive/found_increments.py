@@ -19,7 +19,7 @@ from .increment_file import DamagedIncrement, Increment
 _ENCRYPTED_ON_HOST = "only the controller can decrypt it, so copy the backup and its increments there"
 
 
-class Unusable(Exception):
+class Unusable(OSError):
     """An increment cannot be used. The message names the file and its problem."""
 
 
@@ -32,6 +32,7 @@ class FoundIncrements:
     def __init__(self, directory: str, scratch: str, identity: Identity | None) -> None:
         self.warnings: list[str] = []
         self.paths: dict[Name, list[str]] = {}
+        self._headers: dict[str, Header] = {}
         self._scratch = scratch
         self._identity = identity
         for name, path in sorted(
@@ -39,29 +40,37 @@ class FoundIncrements:
         ):
             self.paths.setdefault(name, []).append(path)
 
-    def header(self, name: Name) -> Header | None:
-        """Returns the header of an increment, or None if it has no intact copy."""
-        with contextlib.suppress(Unusable), self.open(name) as (increment, _file):
-            return increment.header
-        return None
+    def headers(self, name: Name) -> list[Header]:
+        """Returns the headers of an increment's intact copies. After a fork, they may differ."""
+        for path in self.paths[name]:
+            if path not in self._headers:
+                with contextlib.suppress(Unusable), self.open(name, path):
+                    pass
+        return list(dict.fromkeys(filter(None, map(self._headers.get, self.paths[name]))))
+
+    def path_of(self, header: Header) -> str:
+        """Returns the path of the copy from which a header was read."""
+        return next(path for path in self.paths[header.name] if self._headers.get(path) == header)
 
     @contextlib.contextmanager
-    def open(self, name: Name, only_path: str = "") -> t.Iterator[tuple[Increment, t.IO[bytes]]]:
-        """Yields the first intact copy of an increment, or that at `only_path`, and its open file. Raises Unusable."""
-        problems = []
-        for path in [only_path] if only_path else self.paths[name]:
-            with contextlib.ExitStack() as stack:
-                try:
-                    file = stack.enter_context(self._open_plain(path))
-                    increment = _read_verified(file, path, name)
-                except (DamagedIncrement, OSError) as error:
-                    problems.append(f"{path} is unusable: {error}")
-                except Refused as refused:
-                    problems.append(refused.refusal.message)
-                else:
-                    yield increment, file
-                    return
-        raise Unusable(problems[0])
+    def open_copy(self, header: Header) -> t.Iterator[Increment]:
+        """Yields the increment from which a header was read. Raises Unusable."""
+        with self.open(header.name, self.path_of(header)) as (increment, _file):
+            yield increment
+
+    @contextlib.contextmanager
+    def open(self, name: Name, path: str) -> t.Iterator[tuple[Increment, t.IO[bytes]]]:
+        """Yields the verified increment at `path`, and its open file. Raises Unusable."""
+        with contextlib.ExitStack() as stack:
+            try:
+                file = stack.enter_context(self._open_plain(path))
+                increment = _read_verified(file, path, name)
+            except (DamagedIncrement, OSError) as error:
+                raise Unusable(f"{path} is unusable: {error}") from error
+            except Refused as refused:
+                raise Unusable(refused.refusal.message) from refused
+            self._headers[path] = increment.header
+            yield increment, file
 
     def _open_plain(self, path: str) -> t.IO[bytes]:
         """Opens an increment's file or, if that is encrypted, a decrypted copy that is already unlinked."""

@@ -100,6 +100,20 @@ def test_gap_is_refused_with_the_last_reachable_entry(step_with, until, end, rea
     assert f"-e etcd_cluster_restore_until={reachable}" in step_of(step.result)
 
 
+def test_undecided_fork_is_refused_without_an_entry_to_restore(step_with):
+    step = step_with(without_data(replaying()), {**WITH_GAP, "is_ambiguous": True})
+
+    assert (step.outcome, step.calls) == ("wal_incomplete", [])
+    assert "restore_until" not in step_of(step.result)
+
+
+def test_abandoned_history_is_named_in_a_warning(step_with):
+    step = step_with(without_data(replaying()), {"fork": "monday.increment"})
+
+    assert applied(step) == (15, False)
+    assert any("monday.increment" in warning for warning in step.result["warnings"])
+
+
 def test_end_of_the_archive_is_offered_if_no_wal_continues_it(step_with):
     step = step_with(replaying(), applied=GAP)
 

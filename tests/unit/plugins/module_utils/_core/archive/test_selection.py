@@ -43,3 +43,38 @@ def test_other_series_does_not_replace_the_first_increment_of_the_own():
 
 def test_increments_after_a_gap_are_not_reachable():
     assert last_reachable(2, [Name("day2", "a1", *span) for span in ((9, 9), (4, 7), (1, 4))]) == 7
+
+
+@pytest.mark.parametrize(
+    ("file_name", "recorded", "expected"),
+    [
+        ("n1-1970-01-01T01-01-01Z_2.db.age", 0, 3661),
+        ("1970-01-01T01-01-01Z.db", 5, 5),
+        ("1970-13-41T01-01-01Z.db", 0, 0),
+        ("monday.db", 0, 0),
+    ],
+)
+def test_backup_without_a_record_is_dated_by_its_name(file_name, recorded, expected):
+    assert Selection(Wanted(file_name, [], "", recorded), []).taken_at == expected
+
+
+def test_only_some_of_the_earlier_increments_are_read():
+    names = [Name("day1", "a1", index, index) for index in range(1, 100)]
+    overlapping = Name("day1", "a1", 9, 12)
+
+    earlier = Selection(WANTED, [*names, overlapping, Name("day1", "b1", 1, 1)]).earlier(90)
+
+    assert set(earlier) == {names[0], names[8], overlapping, *names[70:90]}
+
+
+@pytest.mark.parametrize(
+    ("fields", "end", "expected"),
+    [
+        ({"member_id": "replacement"}, END, True),
+        ({"cluster_id": "c2"}, END, False),
+        ({"cluster_id": "c2"}, None, True),
+        ({"member_id": "b1"}, None, False),
+    ],
+)
+def test_cluster_is_known_by_its_id_or_else_by_its_members(fields, end, expected):
+    assert Selection(WANTED, []).is_of_cluster(END._replace(**fields), end) is expected

@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import copy
 import os
+import shutil
 import struct
 import time
 
@@ -23,51 +25,82 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
 
 from tests.support.archives import ArchivingHost, collect_for
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
-from tests.unit.plugins.module_utils._formats.log_bytes import LogBytes
+from tests.unit.plugins.module_utils._formats.log_bytes import METADATA, LogBytes
 
 # 2027-01-15T08:00:00Z
 START = 1_800_000_000
 TERM = 2
 # In the entries of a host, this stands for a login, and any other character for a put of that value.
 LOGIN = "."
+# This stands for a new password in clear text, as etcd 3.4 logs it.
+PASSWORD = "!"
 
 
 def request(value):
     if value == LOGIN:
-        return encode("InternalRaftRequest", {"header": b"\x08\x07", "authenticate": b""})
+        return encode("InternalRaftRequest", {"header": b"\x08\x07", "authenticate": b"hunter2"})
+    if value == PASSWORD:
+        return encode("InternalRaftRequest", {"header": b"\x08\x07", "user_add": {"password": b"hunter2"}})
     return encode("InternalRaftRequest", {"put": encode("PutRequest", {"key": b"k", "value": value.encode()})})
 
 
-def database(entries):
-    meta = [(b"consistent_index", struct.pack(">Q", len(entries))), (b"term", struct.pack(">Q", TERM))]
-    keys = [put_record(revision, value=value.encode()) for revision, value in enumerate(entries.replace(LOGIN, ""), 2)]
-    members = [(b"1", InitialMember(1, "n1", ("http://127.0.0.1:1",)).record.encode())]
+def values_in(entries):
+    return entries.replace(LOGIN, "").replace(PASSWORD, "")
+
+
+def database(entries, term=TERM, size=1):
+    meta = [(b"consistent_index", struct.pack(">Q", len(entries))), (b"term", struct.pack(">Q", term))]
+    keys = [put_record(revision, value=value.encode()) for revision, value in enumerate(values_in(entries), 2)]
+    members = [
+        (b"%d" % number, InitialMember(number, f"n{number}", (f"http://127.0.0.1:{number}",)).record.encode())
+        for number in range(1, size + 1)
+    ]
     return DatabaseTree({"key": keys, "members": members, "members_removed": [], "meta": meta}).content
 
 
-class ScriptedHost(ArchivingHost):
-    """It starts with the entries `ab`. Ten seconds pass before each job. Only the newest host can run its jobs."""
+class MemberLog(LogBytes):
+    def __init__(self, member_id):
+        self._metadata = encode("Metadata", {"NodeID": member_id, "ClusterID": 2})
+        super().__init__()
 
-    def __init__(self, folder, monkeypatch, entries="ab", **settings):
+    def _record(self, kind, data):
+        super()._record(kind, self._metadata if kind == METADATA else data)
+
+
+class ScriptedHost(ArchivingHost):
+    """It starts with the entries `ab`. Ten seconds pass before each job. Its cluster has `size` members."""
+
+    def __init__(self, folder, monkeypatch, entries="ab", member_id=1, size=1, **settings):
         super().__init__(folder, {"endpoints": ["http://127.0.0.1:1"]}, folder / "data", **settings)
+        self.member_id = member_id
+        self.size = size
         self.now = START
         self.uptime = 0
         self.has_quorum = True
+        self.term = TERM
+        # Empty while the member is down.
+        self.version = "3.6.1"
         # The number of entries that are written while a backup runs.
         self.backup_lag = 0
         self.wal_dir = self.data_dir / "member/wal"
         self.wal_dir.mkdir(parents=True)
         (self.data_dir / "member/snap").mkdir()
         self.create_cluster(entries)
+        self._monkeypatch = monkeypatch
+        self._patch_jobs()
+
+    def _patch_jobs(self):
+        monkeypatch = self._monkeypatch
         monkeypatch.setattr(time, "time", lambda: self.now)
         monkeypatch.setattr(time, "monotonic", lambda: self.uptime)
         monkeypatch.setattr(capture, "_PAUSE_SECONDS", 0)
         monkeypatch.setattr(job.Job, "limit_time", lambda *_seconds: None)
         monkeypatch.setattr(scheduled_archive, "query_commit", self._commit)
-        monkeypatch.setattr(scheduled_backup.Backup, "_take_snapshot", self._take)
+        monkeypatch.setattr(scheduled_archive, "query_version", lambda _pool: self.version)
+        monkeypatch.setattr(scheduled_backup.Backup, "_take_snapshot", lambda backup_job: self._take(backup_job.result))
 
     def create_cluster(self, entries):
-        self.log = LogBytes()
+        self.log = MemberLog(self.member_id)
         self.entries = ""
         self._first_indexes = {0: 0}
         self.write(entries)
@@ -75,8 +108,8 @@ class ScriptedHost(ArchivingHost):
     def write(self, values):
         """As in etcd, the WAL does not record the commit of the last entry."""
         for value in values:
-            self.log.entry(len(self.entries) + 1, request(value), TERM)
-            self.log.state(len(self.entries), TERM)
+            self.log.entry(len(self.entries) + 1, request(value), self.term)
+            self.log.state(len(self.entries), self.term)
             self.entries += value
         self.flush()
 
@@ -88,16 +121,37 @@ class ScriptedHost(ArchivingHost):
 
     def receive_snapshot(self, values):
         self.entries += values
-        self.log.snapshot(len(self.entries), TERM)
-        self.log.state(len(self.entries), TERM)
+        self.log.snapshot(len(self.entries), self.term)
+        self.log.state(len(self.entries), self.term)
         self.flush()
+
+    def snapshot_machine(self):
+        """Returns a snapshot of the whole host, for `revert`."""
+        folder = self.folder / f"machine-{len(list(self.folder.glob('machine-*')))}"
+        for directory in (self.backups, self.state_dir):
+            shutil.copytree(directory, folder / directory.name)
+        return folder, copy.deepcopy((self.log, self.entries, self.term, self._first_indexes))
+
+    def revert(self, snapshot, with_jobs=True):
+        """Returns to a snapshot, with or without the backups and the state of the jobs. The clock goes on."""
+        folder, member = snapshot
+        self.log, self.entries, self.term, self._first_indexes = copy.deepcopy(member)
+        self.flush()
+        for directory in (self.backups, self.state_dir) if with_jobs else ():
+            shutil.rmtree(directory)
+            shutil.copytree(folder / directory.name, directory)
+
+    def restart(self):
+        """Starts a new term, whose first entry is no write."""
+        self.term += 1
+        self.write(LOGIN)
 
     def flush(self):
         for path in self.wal_dir.iterdir():
             path.unlink()
         for number, index in self._first_indexes.items():
             (self.wal_dir / f"{number:016x}-{index:016x}.wal").write_bytes(self.log.segments[number] + bytes(1024))
-        (self.data_dir / "member/snap/db").write_bytes(database(self.entries))
+        (self.data_dir / "member/snap/db").write_bytes(database(self.entries, self.term, self.size))
 
     def save(self, *batches, exit_code=0):
         """Runs the archive after each batch of values, and returns its last status."""
@@ -109,6 +163,7 @@ class ScriptedHost(ArchivingHost):
     def config(self, job):
         self.now += 10
         self.uptime += 10
+        self._patch_jobs()
         return super().config(job)
 
     def collect(self, backup, until="end", identity=None):
@@ -119,17 +174,18 @@ class ScriptedHost(ArchivingHost):
         archive = self.collect(backup, identity=identity)
         assert archive["gap"] == ""
         writes = archived_writes(str(self.folder / "bundle"), raft_index_of(str(backup)), archive["last_index"])
-        puts = (decode("InternalRaftRequest", entry["Data"])["put"] for entry in writes)
-        return "".join(decode("PutRequest", put)["value"].decode() for put in puts)
+        puts = (decode("InternalRaftRequest", entry["Data"]).get("put") for entry in writes)
+        return "".join(decode("PutRequest", put)["value"].decode() if put else PASSWORD for put in puts)
 
     def _commit(self, _pool):
         if not self.has_quorum:
             raise EtcdError("timeout", "no leader")
-        return capture.Commit("2", TERM, len(self.entries), self.now)
+        return capture.Commit("2", self.term, len(self.entries), self.now, len(values_in(self.entries)) + 1)
 
-    def _take(self):
+    def _take(self, status):
+        status["etcd_version"] = self.version or "3.6.1"
         path = self.backups / "etcd-backup.db"
-        path.write_bytes(database(self.entries[: len(self.entries) - self.backup_lag]))
+        path.write_bytes(database(self.entries[: len(self.entries) - self.backup_lag], self.term, self.size))
         append_checksum(str(path))
         os.utime(path, (self.now, self.now))
         snapshot = read_snapshot(str(path))._replace(cluster_id="2", taken_at=time_text(self.now))

@@ -86,7 +86,7 @@ def test_exchanged_increments_are_a_gap(host):
     assert gap_after(host) == 4
 
 
-@pytest.mark.parametrize(("number", "reachable"), [(0, 2), (1, 4), (2, 6)])
+@pytest.mark.parametrize(("number", "reachable"), [(0, 2), (1, 2), (2, 4)])
 def test_increment_of_another_history_with_the_same_name_is_a_gap(host, archiving, number, reachable):
     foreign = archiving("other", "CD", "EF", "GH", entries="AB")
     shutil.copy(foreign.increments[number], host.offsite)
@@ -94,7 +94,7 @@ def test_increment_of_another_history_with_the_same_name_is_a_gap(host, archivin
     assert gap_after(host) == reachable
 
 
-@pytest.mark.parametrize(("batches", "reachable"), [(("c", "defghi"), 9), (("c", "Defghi"), 4)])
+@pytest.mark.parametrize(("batches", "reachable"), [(("c", "defghi"), 9), (("c", "Defghi"), 2)])
 def test_other_series_fills_a_gap_only_with_the_same_history(host, archiving, batches, reachable):
     host.increments[1].unlink()
     for path in archiving("n2", *batches, delay=1).increments:

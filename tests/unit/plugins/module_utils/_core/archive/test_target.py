@@ -1,0 +1,23 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.target import archive_sentences, gap_refusal
+
+from tests.support.module_results import ARCHIVE
+
+
+@pytest.mark.parametrize("is_ambiguous", [False, True])
+def test_refusal_advises_an_entry_and_a_backup_unless_they_may_be_abandoned(is_ambiguous):
+    archive = {**ARCHIVE, "gap": "the cause", "later_backup": "tuesday", "is_ambiguous": is_ambiguous}
+
+    refusal = gap_refusal(archive, 15)
+
+    assert (refusal.code, "the cause" in refusal.message) == ("wal_incomplete", True)
+    assert ["tuesday" in refusal.next_step, "until=15" in refusal.next_step] == [not is_ambiguous] * 2
+
+
+def test_plan_names_the_abandoned_history():
+    assert any("both histories" in line for line in archive_sentences("end", {**ARCHIVE, "fork": "both histories"}))
