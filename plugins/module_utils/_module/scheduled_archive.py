@@ -21,14 +21,15 @@ from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.refusals.refusal import FORMAT_TOO_NEW
 from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
-from .._formats.raft.committed import is_write
+from .._formats.raft.committed import RewrittenLog, is_write
 from .._formats.raft.continuation import MissingEntries
-from .._operations.archive.capture import Commit, Member, capture, query_commit
+from .._operations.archive.capture import Commit, EndOfSeries, Member, capture, query_commit, query_version
 from .._operations.archive.directory import backup_file, lock_directory, remove_orphans
-from .._operations.archive.passwords import WithheldPassword, is_public_write, remove_with_passwords
+from .._operations.archive.passwords import is_public_write, remove_with_passwords
 from .._operations.archive.state import State, read_state, write_state
 from .._operations.archive.store import Store
 from .._operations.archive.upload import Destination, upload
+from .._operations.backup.offsite import keeps_copies
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.data_dir import inspect_data_dir, wal_directory
@@ -55,8 +56,8 @@ class Archive(Job):
         self.state = self._read_state()
         # Read first, so that the commit is not older than the backup.
         backup = self._backup_status()
-        self.commit = self._query_commit()
-        self._withhold_pending_passwords()
+        self._query_cluster()
+        self._withhold_saved_passwords()
         try:
             self._save_writes(backup)
         except (JobError, Refused, OSError) as error:
@@ -112,30 +113,39 @@ class Archive(Job):
             return status
         return None
 
-    def _query_commit(self) -> Commit | None:
-        """Asks the cluster for its last commit. Returns None without quorum; raises JobError for another cluster."""
+    def _query_cluster(self) -> None:
+        """Sets `commit`, which is None without quorum, and the member's `version`, which is empty if it is down.
+
+        Raises JobError for another cluster.
+        """
         configured = self.backup_settings["connection"]
         # The local member comes first, because a dead member would delay every run.
         endpoints = sorted(configured["endpoints"], key=lambda url: url not in self.settings["client_urls"])
         options = {**configured, "endpoints": endpoints, "request_timeout": self.settings["request_timeout"]}
+        self.commit: Commit | None = None
+        self.version = ""
         try:
             with job_connection(options) as connection, EndpointPool(connection) as pool:
-                commit = query_commit(pool)
+                try:
+                    self.commit = query_commit(pool)
+                    self.version = self.commit.version
+                finally:
+                    self.version = self.version or query_version(pool)
         except EtcdError as error:
             # The commits that the WAL records are still saved.
             self.result["skipped"] = f"No member has confirmed the last commit: {error_text(error)}"
-            return None
-        if commit.cluster_id != self.cluster_id:
-            raise JobError(f"The member is not in the cluster {commit.cluster_id}. Run quorum.etcd.status.")
-        return commit
+        if self.commit and self.commit.cluster_id != self.cluster_id:
+            raise JobError(f"The member is not in the cluster {self.commit.cluster_id}. Run quorum.etcd.status.")
 
-    def _withhold_pending_passwords(self) -> None:
-        """Deletes the pending increments with passwords, which other settings or an earlier release have saved."""
+    def _withhold_saved_passwords(self) -> None:
+        """Deletes the increments with passwords that would leave the host. Other settings or releases saved them."""
         state = self.state
-        if not (state and self.destination.is_unencrypted):
+        is_unchanged = state and state.etcd_version and state.destination == self.destination.digest
+        if is_unchanged or not self.destination.is_unencrypted:
             return
-        if state.destination != self.destination.digest or not state.etcd_version:
-            remove_with_passwords(self.store.path(name) for name in state.pending if parse_name(name))
+        pending = state.pending if state else ()
+        only = None if keeps_copies(self.destination.command) else pending
+        self.warnings += remove_with_passwords(self.store.directory, only)
 
     def _save_writes(self, backup: Settings | None) -> None:
         """Archives the WAL's new writes. If entries are missing, takes a new backup and continues from there."""
@@ -146,30 +156,45 @@ class Archive(Job):
         except MissingEntries as gap:
             self.result["gap"] = str(gap)
             self.warnings.append(f"The archive needs a new backup: {gap}.")
+            if isinstance(gap, RewrittenLog):
+                self._save_other_history()
             self._start_new_series()
         self.result["gap"] = None
+
+    def _save_other_history(self) -> None:
+        """Saves a reverted WAL again from the series' backup, so that its restore takes no abandoned writes."""
+        from .._operations.archive.series import rewind_series
+
+        state = self.state and rewind_series(
+            self.state, self.store, self.settings["data_dir"], self.settings["wal_dir"]
+        )
+        if state:
+            with contextlib.suppress(MissingEntries):
+                self._capture_writes(state)
 
     def _first_state(self, backup: Settings | None) -> State:
         """Returns the archive's initial state. Raises MissingEntries without a backup of the member's history."""
         from .._operations.archive.series import has_same_history, start_series
 
-        if not (backup and has_same_history(backup, self.settings["data_dir"], self.settings["wal_dir"])):
+        if not (
+            backup and has_same_history(backup["newest"]["path"], self.settings["data_dir"], self.settings["wal_dir"])
+        ):
             raise MissingEntries("this host has no backup of the cluster")
         return start_series(backup, self.member_id, (), self.destination.digest)
 
     def _is_of_other_member(self, state: State) -> bool:
         return (state.cluster_id, state.member_id) != (self.cluster_id, self.member_id)
 
-    def _require_same_version(self, state: State) -> State:
-        """Returns the state with the member's etcd version. Raises MissingEntries if that has changed.
+    def _require_same_version(self, state: State) -> None:
+        """Raises EndOfSeries if the member runs another etcd version than the series has, or may do so.
 
         Another version may accept or reject other requests, so no single binary could replay such a series.
         """
-        if self.commit is None:
-            return state
-        if state.etcd_version not in ("", self.commit.version):
-            raise MissingEntries(f"etcd has changed from {state.etcd_version} to {self.commit.version}")
-        return state._replace(etcd_version=self.commit.version)
+        if self.version and state.etcd_version and self.version != state.etcd_version:
+            raise EndOfSeries(f"etcd has changed from {state.etcd_version} to {self.version}")
+        # Without quorum, no backup could replace the series.
+        if self.commit and not state.etcd_version:
+            raise EndOfSeries("the etcd version of its backup is unknown")
 
     def _capture_writes(self, state: State, backed_up: int = 0) -> State:
         """Saves the writes that the WAL has after the position in `state`, and returns the new state.
@@ -179,12 +204,13 @@ class Archive(Job):
         """
         if self._is_of_other_member(state):
             raise MissingEntries("the member was replaced, or the cluster was restored")
+        self._require_same_version(state)
         wal_dir = wal_directory(self.settings["data_dir"], self.settings["wal_dir"])
         member = Member(wal_dir, database_path(self.settings["data_dir"]), is_write)
         if self.destination.is_unencrypted:
             member = member._replace(is_archived=functools.partial(is_public_write, backed_up=backed_up))
         with self._directory_lock():
-            state, error = capture(self._require_same_version(state), member, self.store, self.commit)
+            state, error = capture(state, member, self.store, self.commit)
         self._save_state(state)
         if isinstance(error, MissingEntries):
             raise error
@@ -197,15 +223,20 @@ class Archive(Job):
     def _switch_to_newest_backup(self, state: State, backup: Settings | None) -> State:
         """Makes the archive continue from the newest scheduled backup, and returns the resulting state.
 
-        `backup` is the backup job's status. Raises MissingEntries if the destination has changed without a new backup.
+        `backup` is the backup job's status. Raises MissingEntries if the archive needs a new backup instead.
         """
-        if not backup or os.path.basename(backup["newest"]["path"]) == backup_file(state.base.name):
-            if state.destination != self.destination.digest:
-                # A new destination needs a new backup, because it lacks the earlier files.
-                raise MissingEntries("the off-site command or the recipients have changed")
+        is_moved = state.destination != self.destination.digest
+        is_current = not backup or os.path.basename(backup["newest"]["path"]) == backup_file(state.base.name)
+        # A new destination lacks the earlier files. Without encryption, it must not get copies of them either.
+        if is_moved and (is_current or self.destination.is_unencrypted):
+            raise MissingEntries("the off-site command or the recipients have changed")
+        # A state without a version was written by an earlier release, which has saved passwords.
+        if not backup or is_current or not state.etcd_version:
             return state
-        from .._operations.archive.series import switch_series
+        from .._operations.archive.series import has_same_history, switch_series
 
+        if not has_same_history(backup["newest"]["path"], self.settings["data_dir"], self.settings["wal_dir"]):
+            raise MissingEntries("the newest backup has other writes than the member")
         with self._directory_lock():
             state = self._save_state(switch_series(state, backup, self.store, self.destination.digest))
             remove_orphans(self.store.directory, spared_backup=backup_file(state.base.name))
@@ -231,19 +262,19 @@ class Archive(Job):
         commit = self.commit
         if commit is None:
             raise JobError(self.result["skipped"])
-        backup = self._take_backup(commit.version)
+        backup = self._take_backup()
         pending = self.state.pending if self.state else ()
         state = start_series(backup, self.member_id, pending, self.destination.digest)
-        state = self._save_state(state._replace(etcd_version=commit.version))
-        self.commit = self._query_commit()
+        state = self._save_state(state._replace(etcd_version=self.version or state.etcd_version))
+        self._query_cluster()
         try:
             self._capture_writes(state, backed_up=commit.applied)
-        except WithheldPassword as gap:
+        except EndOfSeries as gap:
             raise JobError(f"The archive needs another backup: {gap}. The next run takes it.") from gap
         except MissingEntries as gap:
             raise JobError(f"The WAL does not continue the new backup either: {gap}. Raise max-wals.") from gap
 
-    def _take_backup(self, etcd_version: str) -> Settings:
+    def _take_backup(self) -> Settings:
         """Runs the backup job to close a gap in the archive, and returns that job's status.
 
         Raises JobError if the previous attempt was too recent, or if the backup fails.
@@ -251,7 +282,7 @@ class Archive(Job):
         from .scheduled_backup import Backup
 
         attempts = self.previous.get("gap_backups", 0)
-        identity = f"{self.cluster_id}/{self.member_id}/{etcd_version}"
+        identity = f"{self.cluster_id}/{self.member_id}/{self.version}"
         if self.previous.get("gap_member") != identity or self._has_backup_since_attempt():
             attempts = 0
         seconds_until_due = seconds_between_backups(attempts) - abs(time.time() - self.previous.get("gap_backup_at", 0))

@@ -13,6 +13,7 @@ from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.snapshots import Retention, Snapshot
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .._operations.archive.directory import ENCRYPTED, lock_directory, remove_orphans
+from .._operations.archive.passwords import remove_with_passwords
 from .._operations.backup.backups import rehearsal_status, remove_outdated, staging_path, store_snapshot
 from .._operations.backup.encrypted import store_encrypted
 from .._operations.backup.offsite import copy_offsite, keeps_copies
@@ -63,6 +64,7 @@ class Backup(Job):
         """Copies a snapshot off-site, encrypted if there are recipients. Returns the error message, or None."""
         command = self.settings["offsite_command"]
         timeout = self.settings["offsite_timeout"]
+        self._withhold_passwords()
         if not (command and self.settings["recipients"]):
             return copy_offsite(command, snapshot, timeout)
         # The encrypted copies have their own directory, which a command may mirror.
@@ -80,6 +82,13 @@ class Backup(Job):
             if not is_mirrored:
                 shutil.rmtree(directory, ignore_errors=True)
         return error
+
+    def _withhold_passwords(self) -> None:
+        """Deletes the increments with passwords before a command first gets the whole directory unencrypted."""
+        is_exposed = keeps_copies(self.settings["offsite_command"]) and not self.settings["recipients"]
+        if is_exposed and not self.previous.get("exposes_directory"):
+            self.warnings += remove_with_passwords(self.settings["directory"])
+        self.result["exposes_directory"] = is_exposed
 
     def _take_snapshot(self) -> Snapshot:
         """Downloads a snapshot of the cluster into the backup directory, and returns it."""

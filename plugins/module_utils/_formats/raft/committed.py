@@ -11,10 +11,14 @@ import typing as t
 from collections import deque
 
 from ..wire_format import Fields, decode
-from .continuation import Continuation, Visit, data_request
+from .continuation import Continuation, MissingEntries, Visit, data_request
 
 # These requests are logged, but store nothing.
 _READS = frozenset(("range", "authenticate", "auth_status", "user_get", "user_list", "role_get", "role_list"))
+
+
+class RewrittenLog(MissingEntries):
+    """The WAL has other records than an earlier reader found, as after a return to a snapshot of its disk."""
 
 
 class Position(t.NamedTuple):
@@ -60,15 +64,16 @@ class CommittedReader(Continuation):
 
     It holds an entry back until it is committed, because a later term may overwrite it. `released` is the index of the
     last visited entry. All later entries follow the record at `position`. No entry after `limit` is visited, and none
-    after one for which `visit` raises an exception.
+    after one for which `visit` raises an exception. `start_digest` is the digest of the entry `start`, if known.
     """
 
-    def __init__(self, start: int, visit: Visit, limit: float = math.inf) -> None:
+    def __init__(self, start: int, visit: Visit, limit: float = math.inf, start_digest: str = "") -> None:
         super().__init__(start, 0, self._hold)
         self.released = start
         self.position: Position | None = None
         self._visit_committed = visit
         self._limit = limit
+        self._start_digest = start_digest
         self._held: deque[tuple[Fields, Position]] = deque()
         self._segment = ""
 
@@ -108,7 +113,10 @@ class CommittedReader(Continuation):
         super()._read_record(kind, data)
 
     def _append(self, index: int, data: bytes) -> None:
-        """Adds an entry to the log, and drops the held-back entries that it overwrites."""
+        """Adds an entry to the log, and drops the held-back entries that it overwrites. Raises RewrittenLog."""
+        # The checksum of a position does not cover the entry there, which a revert of the disk may have replaced.
+        if index == self.start and self._start_digest not in ("", entry_digest(decode("Entry", data))):
+            raise RewrittenLog(f"the WAL has another entry {index} than the archive")
         while self._held and self._held[-1][0]["Index"] >= index:
             self._held.pop()
         if index <= self.start:

@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
 import time
 import typing as t
 
 from ..._client.errors import EtcdError
+from ..._client.gateway.http_session import HttpSession
 from ..._core.archive.increments import Header
 from ..._core.backup.checkpoints import Changes, Checkpoint
 from ..._core.state.model import hex_id
@@ -29,11 +31,15 @@ _PAUSE_SECONDS = 0.2
 _SMALLEST_STEP_SECONDS = 0.1
 
 
+class EndOfSeries(MissingEntries):
+    """The WAL has the next entries, but they must not be archived for the current backup."""
+
+
 class Commit(t.NamedTuple):
     """The progress of a cluster's Raft log, as a member with quorum has reported it.
 
     Every write that was acknowledged before the Unix time `asked_at` has an index up to `applied`. `revision` was read
-    after that entry was applied, and `version` is that of the member's etcd.
+    after that entry was applied, and `version` is that of the preferred member, or empty if another one has answered.
     """
 
     cluster_id: str
@@ -79,8 +85,17 @@ def query_commit(pool: EndpointPool) -> Commit:
             errors.append(error)
             continue
         cluster_id = hex_id(status.cluster_id)
-        return Commit(cluster_id, status.raft_term, status.raft_applied_index, asked_at, revision, status.version)
+        version = "" if errors else status.version
+        return Commit(cluster_id, status.raft_term, status.raft_applied_index, asked_at, revision, version)
     raise errors[0]
+
+
+def query_version(pool: EndpointPool) -> str:
+    """Returns the preferred member's etcd version, or an empty string. Unlike a login, this needs no quorum."""
+    connection = pool.connection
+    with contextlib.suppress(EtcdError), HttpSession(pool.given[0], connection, connection.request_timeout) as session:
+        return str(session.json("/version").get("etcdserver", ""))
+    return ""
 
 
 def clock_offset() -> float:
@@ -144,7 +159,8 @@ def _read_committed(
     for attempt in range(_ATTEMPTS):
         if attempt:
             time.sleep(_PAUSE_SECONDS)
-        reader = CommittedReader(state.read_index, visit, limit)
+        digest = state.last_digest if state.read_index == state.last_write else ""
+        reader = CommittedReader(state.read_index, visit, limit, digest)
         error = None
         try:
             try:

@@ -6,35 +6,53 @@
 from __future__ import annotations
 
 import contextlib
+import functools
+import os
 import typing as t
 
+from ..._core.state.versions import minor_of
 from ..._formats.raft.committed import has_password, is_write
-from ..._formats.raft.continuation import MissingEntries
 from ..._formats.wire_format import Fields
 from ..cluster.exceptions import Refused
+from ..data.database_file import read_database_file
 from ..host.atomic import remove
+from .capture import EndOfSeries
+from .directory import backup_file, find_increments
 from .increment_file import DamagedIncrement, Increment
-
-
-class WithheldPassword(MissingEntries):
-    """An entry cannot be archived, because it has a password."""
 
 
 def is_public_write(entry: Fields, backed_up: int) -> bool:
     """Returns whether an entry is a write without a password.
 
-    Raises WithheldPassword for a password, unless a backup was taken after the entry `backed_up` and so has its effect.
+    Raises EndOfSeries for a password, unless a backup was taken after the entry `backed_up` and so has its effect.
     """
     if not has_password(entry):
         return is_write(entry)
     if entry["Index"] > backed_up:
-        raise WithheldPassword(f"entry {entry['Index']} has a password in clear text, and uploads are not encrypted")
+        raise EndOfSeries(f"entry {entry['Index']} has a password in clear text, and uploads are not encrypted")
     return False
 
 
-def remove_with_passwords(paths: t.Iterable[str]) -> None:
-    """Deletes those of the increment files that have a password. Other files are kept."""
-    for path in paths:
+def remove_with_passwords(directory: str, only: t.Container[str] | None = None) -> list[str]:
+    """Deletes the increments in a directory that have a password, and returns a warning for each.
+
+    With `only`, it considers just the files with these names.
+    """
+    warnings = []
+    hashes_passwords = functools.lru_cache(maxsize=None)(_hashes_passwords)
+    for name, path in find_increments(directory, levels=0):
+        is_wanted = only is None or name.text in only
+        if not is_wanted or hashes_passwords(os.path.join(directory, backup_file(name.backup))):
+            continue
         with contextlib.suppress(DamagedIncrement, Refused, FileNotFoundError), open(path, "rb") as file:
             if any(map(has_password, Increment(file, path).entries())):
                 remove(path)
+                warnings.append(f"Deleted {path}: it has a password in clear text, and uploads are not encrypted.")
+    return warnings
+
+
+def _hashes_passwords(backup: str) -> bool:
+    """Returns whether a backup is known to be of etcd 3.5 or newer, so that its increments need not be read."""
+    content = read_database_file(backup)
+    minor = minor_of(content.cluster_version or "") if content else None
+    return minor is not None and minor >= (3, 5)

@@ -5,17 +5,18 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import typing as t
 
-from ..._core.archive.increments import Base, last_reachable
+from ..._core.archive.increments import Base, Header, last_reachable, time_in_name
 from ..._core.state.times import unix_time
 from ..._formats.raft.continuation import MissingEntries
 from ..data.data_dir import wal_directory
 from ..restore.history_check import database_difference, log_difference, read_ending
 from ..restore.member_logs import Paths
 from .capture import clock_offset
-from .directory import find_increments
+from .directory import backup_file, find_increments
 from .increment_file import DamagedIncrement, Increment
 from .state import State
 from .store import NewIncrement, Store
@@ -24,9 +25,8 @@ from .store import NewIncrement, Store
 BackupStatus = t.Mapping[str, t.Any]
 
 
-def has_same_history(backup: BackupStatus, data_dir: str, wal_dir: str) -> bool:
-    """Returns whether a member's data may continue the newest backup; False if the cluster was created again since."""
-    path = backup["newest"]["path"]
+def has_same_history(path: str, data_dir: str, wal_dir: str) -> bool:
+    """Returns whether a member's data may continue a backup file; False if the cluster was created again since."""
     paths = Paths(data_dir, wal_directory(data_dir, wal_dir))
     return not (database_difference(path, paths) or log_difference(read_ending(path), paths))
 
@@ -49,6 +49,39 @@ def start_series(backup: BackupStatus, member_id: str, pending: tuple[str, ...],
         revision=backup["newest"]["revision"],
         etcd_version=backup.get("etcd_version", ""),
     )
+
+
+def rewind_series(state: State, store: Store, data_dir: str, wal_dir: str) -> State | None:
+    """Returns the state in which the archive reads the WAL again from its backup; None unless the data continues it."""
+    base = state.base
+    path = store.path(backup_file(base.name))
+    if not (os.path.exists(path) and has_same_history(path, data_dir, wal_dir)):
+        return None
+    ending = read_ending(path)
+    index, digest = base.raft_index, ""
+    if not ending.puts:
+        # A cluster that was created again would continue an empty backup too, so the WAL must have a saved write.
+        first = _first_header(state, store)
+        if first is None:
+            return None
+        index, digest = first.last, first.last_digest
+    return state._replace(
+        read_index=index,
+        position=None,
+        last_write=index,
+        last_digest=digest,
+        saved_until=min(state.saved_until, time_in_name(base.name)),
+        revision=ending.revision,
+    )
+
+
+def _first_header(state: State, store: Store) -> Header | None:
+    """Returns the header of the current series' first intact increment on this host, if there is one."""
+    for name, path in sorted(find_increments(store.directory, levels=0)):
+        if name.series == (state.base.name, state.member_id):
+            with contextlib.suppress(DamagedIncrement), open(path, "rb") as file:
+                return Increment(file, path).header
+    return None
 
 
 def switch_series(state: State, backup: BackupStatus, store: Store, destination: str) -> State:

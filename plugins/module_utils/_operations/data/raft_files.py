@@ -14,7 +14,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._core.state.hosts import RaftFiles
-from ..._formats.raft.committed import CommittedReader, Position
+from ..._formats.raft.committed import CommittedReader, Position, RewrittenLog
 from ..._formats.raft.continuation import MissingEntries
 from ..._formats.raft.raft_log import Damaged, LogReader, RaftLog, entry_span, read_wal, synced_beyond
 from ..._formats.raft.snapshot_file import SnapshotFile, parse_snapshot_name, read_snapshot
@@ -144,7 +144,9 @@ def read_wal_from(wal_dir: str, position: Position | None, reader: CommittedRead
         segments = _segments_from(segments, reader.start)
     else:
         segments = [segment for segment in segments if segment.name >= position.segment]
-        if not segments or segments[0].name != position.segment:
+        if not segments:
+            raise RewrittenLog(f"the WAL no longer has the segment {position.segment}")
+        if segments[0].name != position.segment:
             raise MissingEntries(f"the WAL segment {position.segment} was purged")
         torn = _resume(segments.pop(0), position, reader)
     for segment in segments:
@@ -156,7 +158,7 @@ def read_wal_from(wal_dir: str, position: Position | None, reader: CommittedRead
 def _resume(segment: _Segment, position: Position, reader: CommittedReader) -> str:
     """Gives the reader a segment's records from `position`. Returns why its end is torn, or an empty string.
 
-    Raises MissingEntries if the expected record is no longer at that position.
+    Raises RewrittenLog if the expected record is no longer at that position.
     """
     torn = ""
     try:
@@ -165,7 +167,7 @@ def _resume(segment: _Segment, position: Position, reader: CommittedReader) -> s
         if reader.position or isinstance(error.__cause__, OSError):
             raise
     if reader.position is None:
-        raise MissingEntries("the WAL no longer has the record that was read last")
+        raise RewrittenLog("the WAL no longer has the record that was read last")
     return torn
 
 

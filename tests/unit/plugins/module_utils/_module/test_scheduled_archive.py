@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.age
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import read_last_run
 
 from tests.support.age_keys import new_key
-from tests.unit.plugins.module_utils._operations.archive.scripted_host import TERM, ScriptedHost, request
+from tests.unit.plugins.module_utils._operations.archive.scripted_host import TERM, ScriptedHost, database, request
 
 UPLOAD = 'cd "$0" && test ! -e broken && cp "$1" offsite/ && basename "$1" >> uploads'
 
@@ -78,13 +78,16 @@ def test_run_continues_across_segments_and_does_not_read_earlier_records(host):
     assert uploads(host) == ["db", "3-4", "5-6", "7-7"]
 
 
-def test_without_quorum_only_recorded_commits_are_saved(host):
+@pytest.mark.parametrize(("applied", "saved"), [("abcd", "cd"), ("abc", "c"), ("ab", "c")])
+def test_without_quorum_only_commits_that_the_wal_or_the_database_shows_are_saved(host, applied, saved):
     complete = host.save("")["uploaded_until"]
     host.has_quorum = False
+    host.write("cd")
+    (host.data_dir / "member/snap/db").write_bytes(database(applied))
 
-    status = host.save("cd")
+    status = host.archive()
 
-    assert (host.replayed(host.newest_backup), status["uploaded_until"]) == ("c", complete)
+    assert (host.replayed(host.newest_backup), status["uploaded_until"]) == (saved, complete)
     assert status["skipped"]
 
 
