@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import time
+import shutil
 
 import pytest
 
@@ -15,6 +15,7 @@ from etcd_testbed.writer import Writer
 from tests.integration.modules.replays import from_archive, from_wal
 from tests.integration.modules.test_point_in_time import save, wait_stored
 from tests.integration.modules.workload import KEYS, Workload, put
+from tests.support.ansible_playbook import ROOT
 from tests.support.archives import ArchivingHost, collect_for
 from tests.support.differences import one_of_each_minor
 
@@ -77,9 +78,8 @@ def test_a_shift_of_one_revision_is_refused_under_load(version, tmp_path):
         def archive_under_load():
             with Writer(cluster, rate=500) as writer:
                 for _run in range(3):
-                    time.sleep(0.3)
+                    writer.wait_acknowledged(150)
                     host.archive()
-            assert writer.acknowledged > 300
 
         archive_under_load()
         equal = from_archive(backup, version)
@@ -90,6 +90,17 @@ def test_a_shift_of_one_revision_is_refused_under_load(version, tmp_path):
         refused = from_archive(backup, version)
         assert refused.run.refusal == "replay_differs"
         assert refused.advised_index in (last_equal, last_equal + 1)
+
+
+@pytest.mark.several_releases
+def test_a_stored_checkpoint_still_verifies_its_replay(tmp_path):
+    """A changed computation of a digest would refuse every archive that an earlier release has written."""
+    stored = shutil.copytree(ROOT / "tests/unit/stored_formats/fixtures/checkpoint", tmp_path / "offsite")
+    (backup,) = stored.glob("*.db")
+
+    restored = from_archive(backup, catalogue.exact("3.6"))
+
+    assert (restored.run["verified_index"], restored.last_index) == (21, 21)
 
 
 @pytest.mark.several_releases

@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.da
 from etcd_testbed.gateway import GatewayError
 from tests.integration.modules.test_point_in_time import contents
 
+FUTURE_REVISION = 2**40
 KEYS = [f"{prefix}/{number}" for prefix in "az" for number in range(4)]
 NAMES = ("alice", "bob", "carol")
 ALL_KEYS = {"key": "AA==", "range_end": "AA=="}
@@ -156,7 +157,7 @@ class Workload(Observer):
 
     def put_with_rejected_read(self, key=None):
         """Before 3.7, only the member that serves this transaction rejects it."""
-        revision = self.draw.choice([self.state.revision + 1000, *([1] if self.compacted > 1 else [])])
+        revision = self.draw.choice([FUTURE_REVISION, *([1] if self.compacted > 1 else [])])
         read = {"request_range": {"key": text("a/0"), "revision": revision}}
         assert self.call("/kv/txn", {"success": [put(key or self.draw.choice(KEYS), self._value()), read]}) is None
 

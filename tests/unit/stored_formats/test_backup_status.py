@@ -36,7 +36,7 @@ def test_failed_rehearsal_suspends_retention(back_up):
     assert (code, status["error"], count) == (1, None, 2)
     assert status["newest"]["path"] in status["rehearsal_error"]
     code, status, count = back_up()
-    assert (code, set(status), count) == (0, {"error", "newest"}, 1)
+    assert (code, set(status), count) == (0, {"error", "newest", "etcd_version"}, 1)
 
 
 @pytest.mark.parametrize("damaged", [1, 3])
