@@ -50,6 +50,7 @@ PURE = {
     "re",
     "shlex",
     "string",
+    "struct",
     "textwrap",
     "typing",
     "unicodedata",

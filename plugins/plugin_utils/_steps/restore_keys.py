@@ -72,8 +72,8 @@ def plan(step: Step) -> Result:
     else:
         step.show(text)
     takes_backup = key_restore.takes_backup(run, planned["outcomes"])
-    planned.update(takes_backup=takes_backup, text=text, verification=verification)
-    return {**planned, **protections.review(step, takes_backup)}
+    reviewed = protections.review(step, takes_backup)
+    return {**planned, "takes_backup": takes_backup, "text": text, "verification": verification, **reviewed}
 
 
 def _search_later_writes(step: Step, choice: Choice | Refusal) -> SearchData | wal.Unusable:

@@ -15,7 +15,7 @@ import typing as t
 from ...module_utils._core.backup import point_in_time
 from ...module_utils._core.backup.point_in_time import END, Candidate, Choice
 from ...module_utils._core.output.report import refusal_result
-from ...module_utils._core.records.cluster import MemberData
+from ...module_utils._core.records.cluster import MemberProgress
 from ...module_utils._core.records.keys import SearchData
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import REPLAY_DIFFERS, WAL_MISMATCH, Refusal
@@ -140,7 +140,7 @@ def _search_candidate(step: Step, candidate: Candidate, args: Result, state: str
 
 
 def _replay_candidate(
-    step: Step, candidate: Candidate, args: Result, choice: Choice, members: list[MemberData]
+    step: Step, candidate: Candidate, args: Result, choice: Choice, members: list[MemberProgress]
 ) -> Result:
     """Replays one WAL with the etcd binary or image of its host. Returns the result, which may be a failure."""
     run = step.run.of(candidate.host)

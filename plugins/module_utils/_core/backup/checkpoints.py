@@ -86,7 +86,8 @@ class NewestVersions:
         """Adds the next changes, which may overlap the previous ones. After a gap, the earlier ones are dropped."""
         if changes.since > self._reached:
             self.by_key.clear()
-            self.start = self._reached = changes.since
+            self.start = changes.since
+            self._reached = changes.since
         if changes.checkpoint.compacted > self._reached:
             self.read_until = self._reached
             self.compacted = changes.checkpoint.compacted

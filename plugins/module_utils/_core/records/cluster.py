@@ -19,6 +19,11 @@ class MemberData(MemberIdentity):
     client_urls: list[str]
     is_learner: bool
     healthy: bool
+
+
+class MemberProgress(MemberData):
+    """A member as etcd_cluster_info reports it."""
+
     raft_applied_index: int | None
     revision: int | None
 

@@ -82,7 +82,11 @@ def _without_compacted_puts(read_at: ReadAt, changes: Changes) -> Changes:
     if compacted <= changes.since:
         return changes
     remaining = set(_read_versions(read_at, changes.since, compacted))
-    kept = (one for one in changes.unpacked() if one.revision > compacted or one.record == DELETED or one in remaining)
+    kept = (
+        version
+        for version in changes.unpacked()
+        if version.revision > compacted or version.record == DELETED or version in remaining
+    )
     return changes._replace(versions=_packed(kept))
 
 

@@ -47,7 +47,8 @@ class ComparedReplay:
         """
         stops = self._original.stops()
         self._begin_with(path, keeps_file=bool(stops))
-        reached = verified = start
+        reached = start
+        verified = start
         warnings = []
         for stop in stops:
             try:

@@ -13,7 +13,7 @@ from ...backup import point_in_time
 from ...backup.checkpoints import Checkpoint
 from ...backup.point_in_time import END, NO_LOG, Candidate, Choice
 from ...output.lines import wrap
-from ...records.cluster import MemberData
+from ...records.cluster import MemberProgress
 from ...records.snapshots import ArchiveData, Bundle, ReplayOrigin
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
@@ -112,7 +112,7 @@ def needs_status(choice: Choice) -> bool:
     return any(log["in_use"] and log["checkpoint"] and log["checkpoint"]["index"] < choice.last_index for log in logs)
 
 
-def member_checkpoints(choice: Choice, used: Candidate, members: t.Iterable[MemberData]) -> dict[str, t.Any]:
+def member_checkpoints(choice: Choice, used: Candidate, members: t.Iterable[MemberProgress]) -> dict[str, t.Any]:
     """Returns, by host, the state of each member that has the same log as the candidate `used`.
 
     `members` has the status of the running members.

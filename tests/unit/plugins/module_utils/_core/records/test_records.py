@@ -49,6 +49,7 @@ DOCUMENTED = [
     (cluster.Concern, "etcd_cluster_info.concerns"),
     (cluster.FindingData, "etcd_cluster_info.findings"),
     (cluster.MemberData, "etcd_cluster_info.members"),
+    (cluster.MemberProgress, "etcd_cluster_info.members"),
     (cluster.MemberData, "etcd_member.members"),
     (cluster.Membership, "etcd_member"),
     (cluster.Membership, "etcd_restart"),

@@ -154,6 +154,7 @@ FROM_ELSEWHERE = {
     "identity_unusable",
     "wal_incomplete",
     "wal_mismatch",
+    "replay_differs",
     "entry_not_committed",
     "revision_too_large",
     "rehearsal_failed",

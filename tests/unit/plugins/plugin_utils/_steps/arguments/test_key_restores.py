@@ -21,6 +21,7 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
     set_options,
 )
 from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SHA256, SNAPSHOT, with_backup, with_logs
+from tests.unit.plugins.plugin_utils._steps.test_replay import STORED
 
 PATTERNS = ["/sample/a", "*c"]
 SELECTION = {"restore_from": ON_HOST, "restore_keys": PATTERNS}
@@ -63,6 +64,12 @@ def test_replay_is_pinned_to_the_verified_backup_and_stays_on_its_host(holder, h
         "checkpoints": {},
         "accept": ["version_bug"],
     }
+
+
+def test_running_members_are_asked_for_their_progress():
+    run = with_backup(cluster("restore_keys", restore_until="end", **SELECTION), "")
+    step = record("restore_keys.plan", with_logs(run, in_use=True, checkpoint=STORED).context("h2"))
+    assert arguments(step, "etcd_cluster_info", "h1") == {**connection("h1"), "expires_within_days": 0}
 
 
 def test_static_pod_replays_with_its_image():
