@@ -136,6 +136,8 @@ def _replay(count: int) -> tuple[float, float]:
     status = [release.etcd.with_name("etcdutl"), "snapshot", "status", "--write-out=json", result]
     if done.returncode or json.loads(subprocess.check_output(list(map(str, status))))["revision"] != revision:
         raise RuntimeError(f"the replay has not reached revision {revision}: {done.stderr}")
+    if json.loads(done.stderr)["verified_index"] != archive["last_index"]:
+        raise RuntimeError(f"the replay is not verified: {done.stderr}")
     mebibytes = int(done.stdout) / 1024
     print(f"{count} increments: {seconds:.1f} s, {mebibytes:.0f} MiB", flush=True)
     return seconds, mebibytes
