@@ -861,6 +861,16 @@ backups:
       type: list
       elements: str
       returned: if there are any
+    etcd_version:
+      description: The etcd versions that the members ran at the last backup, such as V(3.6.18) or V(3.6.18 and 3.7.5).
+      type: str
+      returned: if they are known
+      version_added: 0.7.0
+    exposes_directory:
+      description: V(true), because the off-site command gets the whole backup directory without encryption.
+      type: bool
+      returned: if the command has C({directory}) and there are no recipients
+      version_added: 0.7.0
 expiring:
   description: The certificates in O(expiry_files) that expire within O(expires_within_days).
   type: list
