@@ -1338,9 +1338,10 @@ releases:
       - '**On etcd 3.4, the WAL archive of 0.6.0 uploaded new passwords in clear text**
         unless it had recipients. Change those passwords, after ``deploy`` has updated
         the timers. On another tool''s cluster, ``backup`` updates them.'
-      - With a WAL archive, each host takes a new backup when etcd's version changes.
-        On etcd 3.4 with unencrypted uploads, it also does so when a password is set.
-        These backups count toward ``etcd_cluster_backup_keep``.
+      - With a WAL archive, each host takes a new backup once after its timers are
+        updated, and whenever etcd's version changes. On etcd 3.4 with unencrypted
+        uploads, it also does so when a password is set. These backups count toward
+        ``etcd_cluster_backup_keep``.
       bugfixes:
       - etcd_alarm, etcd_cluster role - a compaction by the module, by ``maintain``
         or by its timer lost the keys that the last transaction had deleted and put

@@ -10,5 +10,6 @@ breaking_changes:
     from 0.6.0 still restore, as unverified.'
   - '**After a return to a VM snapshot, a restore from the WAL archive could take the abandoned history.**
     It now takes the continued one, or is refused with ``wal_incomplete``.'
-  - With a WAL archive, each host takes a new backup when etcd's version changes. On etcd 3.4 with unencrypted
-    uploads, it also does so when a password is set. These backups count toward ``etcd_cluster_backup_keep``.
+  - With a WAL archive, each host takes a new backup once after its timers are updated, and whenever etcd's
+    version changes. On etcd 3.4 with unencrypted uploads, it also does so when a password is set. These
+    backups count toward ``etcd_cluster_backup_keep``.

@@ -58,13 +58,15 @@ def rewind_series(state: State, store: Store, data_dir: str, wal_dir: str) -> St
     if not (os.path.exists(path) and has_same_history(path, data_dir, wal_dir)):
         return None
     ending = read_ending(path)
-    index, digest = base.raft_index, ""
+    index = base.raft_index
+    digest = ""
     if not ending.puts:
         # A cluster that was created again would continue an empty backup too, so the WAL must have a saved write.
         first = _first_header(state, store)
         if first is None:
             return None
-        index, digest = first.last, first.last_digest
+        index = first.last
+        digest = first.last_digest
     return state._replace(
         read_index=index,
         position=None,
