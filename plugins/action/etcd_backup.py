@@ -33,7 +33,7 @@ from ..module_utils._operations.backup.snapshot_records import record_warnings, 
 from ..module_utils._operations.backup.verification import path_error
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..module_utils._operations.host.job_status import update_last_run
-from ..plugin_utils import _plaintext
+from ..plugin_utils import _drill, _plaintext
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._progress import progress
 from ..plugin_utils._staging import fetch, upload
@@ -62,6 +62,8 @@ class ActionModule(Action):
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         """Takes a backup into the controller's directory `dest`, or rehearses a restore of the backup `src`."""
+        if any(self._task.args.get(name) is not None for name in _drill.OWN_OPTIONS):
+            return self._run_drill()
         directory = os.path.expanduser(str(self._task.args.get("dest") or "").strip())
         if not os.path.isabs(directory):
             return {"failed": True, "msg": _NO_DIRECTORY.format(directory)}
@@ -78,6 +80,15 @@ class ActionModule(Action):
             return {"failed": True, **failure_result(refused)}
         except OSError as error:
             return {"failed": True, **failure_result(path_error(directory, error))}
+        finally:
+            self._remove_tmp_path(self._connection._shell.tmpdir)
+
+    def _run_drill(self) -> Result:
+        """Restores the directory `src` on the controller. The task's host takes no part."""
+        try:
+            return _drill.run_drill(self, self._task.args, self._task.check_mode)
+        except InvalidOption as problem:
+            return {"failed": True, "msg": str(problem)}
         finally:
             self._remove_tmp_path(self._connection._shell.tmpdir)
 

@@ -30,10 +30,12 @@ options:
       - disk_full
       - disk_read_only
       - keys_differ
+      - later_writes_exist
       - learner_not_live
       - learner_not_ready
       - member_unstarted
       - misspelled_variable
+      - offsite_unusable
       - other_cluster_backup
       - peer_url_unreachable
       - quorum_can_return

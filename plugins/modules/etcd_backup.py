@@ -16,9 +16,12 @@ description:
     timestamped name and remove old backups.
   - The host needs disk space for a temporary copy of the database in C(ansible_remote_tmp). The module checks this
     before writing, and deletes the copy afterwards.
+  - With O(replay_with), the module runs a drill instead, which needs no cluster. It restores a downloaded directory of
+    backups and increments on the controller, and can save the result as an ordinary snapshot.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
+  - quorum.etcd._accept
   - quorum.etcd._attributes
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
@@ -38,8 +41,8 @@ options:
     description:
       - Absolute path to the backup directory on the controller. A missing directory is created with access for its
         owner only.
+      - Required, except in a drill.
     type: path
-    required: true
   keep:
     description:
       - The number of backups of this cluster to keep in O(dest), including the new one. Older backups are removed.
@@ -63,7 +66,38 @@ options:
       - Path to an existing backup on the controller, which may be a gzip, zip or tar file. Requires O(rehearse_with).
       - The module copies it to the host and rehearses a restore. No backup is taken, removed or copied off-site.
       - O(max_size) and O(skip_hash_check) apply to this file.
+      - With O(replay_with), it is a directory with the backups and increments of any hosts. If that has several
+        clusters, append C(@) and one of the listed cluster IDs.
     type: path
+  replay_with:
+    description:
+      - The etcd binary on the controller for a drill, as a path or a name in E(PATH). Use the cluster's version. The
+        controller must run Linux.
+      - The drill selects a backup and its increments in O(src), replays them, compares the result with the increments'
+        checkpoints, and starts this binary on it without opening a network port. It does that in check mode too.
+      - A drill takes only O(src), O(identity), O(until), O(max_age), O(output) and O(accept).
+    type: path
+    version_added: 0.7.0
+  until:
+    description:
+      - The state that a drill restores, as V(end), a Raft index, or a time with a zone such as V(2027-01-02T09:30:00Z)
+        or V(2027-01-02T09-30-00Z).
+      - If not specified, the target is V(end).
+    type: str
+    version_added: 0.7.0
+  max_age:
+    description:
+      - The drill fails if RV(drill.age) exceeds this many seconds.
+      - An idle cluster uploads only its backups, so the limit must then exceed their interval.
+    type: float
+    version_added: 0.7.0
+  output:
+    description:
+      - Path on the controller at which a successful drill saves its result, as an unencrypted snapshot that
+        C(etcdutl snapshot restore) accepts. The file is readable only by its owner.
+      - It replaces the result of an earlier drill, but no other file.
+    type: path
+    version_added: 0.7.0
   offsite_command:
     description:
       - A command and its arguments to run on the controller after the backup has been verified. No shell is used.
@@ -140,11 +174,20 @@ EXAMPLES = r"""
     dest: /srv/backups/orders
     keep: 7
   run_once: true
+
+- name: Test that a downloaded bucket restores the writes up to two hours ago
+  quorum.etcd.etcd_backup:
+    src: /srv/download
+    identity: /srv/keys/identity.txt
+    replay_with: /usr/bin/etcd
+    max_age: 7200
+  run_once: true
 """
 
 RETURN = r"""
 snapshot:
-  description: The backup's metadata, including its path on the controller. V(null) in check mode. See
+  description: The backup's metadata, including its path on the controller. V(null) in check mode, and after a drill
+    without O(output). See
     RV(quorum.etcd.etcd_snapshot#module:snapshot) for the structure.
   type: dict
   returned: success
@@ -166,6 +209,67 @@ snapshot:
         is_learner: false
     authentication: false
     taken_at: "2026-12-18T02:00:00Z"
+drill:
+  description: The state that a drill has restored.
+  type: dict
+  returned: after a drill, even if the data is too old
+  version_added: 0.7.0
+  sample:
+    backup: /srv/download/n2/2027-01-02T03-04-11Z.db.age
+    cluster_id: 8a8f1b6a3b2a5d1c
+    increments: 326
+    last_index: 7190
+    verified_index: 7190
+    revision: 6874
+    key_count: 1015
+    ends_at: "2027-01-02T08:30:41Z"
+    age: 95
+  contains:
+    backup:
+      description: Path of the selected backup.
+      type: str
+      returned: always
+      sample: /srv/download/n2/2027-01-02T03-04-11Z.db.age
+    cluster_id:
+      description: The cluster ID in hexadecimal. V(null) if no increment or record has it.
+      type: str
+      returned: always
+      sample: 8a8f1b6a3b2a5d1c
+    increments:
+      description: The number of increments that were replayed.
+      type: int
+      returned: always
+      sample: 326
+    last_index:
+      description: The Raft index of the last entry in the result.
+      type: int
+      returned: always
+      sample: 7190
+    verified_index:
+      description: The last entry up to which the result is known to equal the original cluster.
+      type: int
+      returned: always
+      sample: 7190
+    revision:
+      description: The keyspace revision.
+      type: int
+      returned: always
+      sample: 6874
+    key_count:
+      description: The number of keys.
+      type: int
+      returned: always
+      sample: 1015
+    ends_at:
+      description: The time in UTC at which the last write was saved, or that of the backup if it is later.
+      type: str
+      returned: always
+      sample: "2027-01-02T08:30:41Z"
+    age:
+      description: The seconds since RV(drill.ends_at).
+      type: int
+      returned: always
+      sample: 95
 offsite_error:
   description: The error from O(offsite_command). The backup in RV(snapshot) is still complete.
   type: str
@@ -222,7 +326,11 @@ error:
     next_step: Use a user with the root role.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
+    ACCEPT,
+    CONNECTION,
+    CONNECTION_TOGETHER,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_backup import stage_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import KEEP_EMPTY, VERBATIM, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
@@ -232,7 +340,7 @@ def main() -> None:
     """Stages the snapshot on the host, from which the action plugin fetches it."""
     module = EtcdModule(
         argument_spec={
-            "dest": {"type": "path", "required": True},
+            "dest": {"type": "path"},
             "keep": {"type": "int"},
             "keep_days": {"type": "float"},
             "rehearse_with": {"type": "path", "context": {"form": "command"}},
@@ -249,8 +357,13 @@ def main() -> None:
             "database_only": {"type": "bool", "default": False},
             "wait_timeout": {"type": "float", "default": 600.0},
             "stall_timeout": {"type": "float", "default": 60.0},
+            "replay_with": {"type": "path", "context": {"form": "command"}},
+            "until": {"type": "str"},
+            "max_age": {"type": "float"},
+            "output": {"type": "path"},
             "staging": {"type": "path"},
             "staging_size": {"type": "int"},
+            **ACCEPT,
             **CONNECTION,
         },
         required_together=[*CONNECTION_TOGETHER, ["data_dir", "program"]],

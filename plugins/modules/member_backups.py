@@ -26,7 +26,7 @@ options:
       - V(placed) copies it to O(target).
       - V(discarded) deletes the temporary file at O(path) with its directory, also in check mode.
       - V(stored) copies the replay result at O(path) to O(directory), unless a backup there has its checksum.
-      - V(checked) verifies that C(age) can encrypt for O(recipients).
+      - V(checked) verifies that C(age) can encrypt for O(recipients), and that the files in O(offsite) are usable.
     type: str
     choices: [listed, restored, described, fetched, placed, stored, discarded, checked]
     required: true
@@ -68,6 +68,10 @@ options:
     description: Public keys for C(age).
     type: list
     elements: str
+  offsite:
+    description: The program and the configuration files of the off-site command, and the account that runs it.
+    type: dict
+    version_added: 0.7.0
   host:
     description: The name of this host in the inventory, for the refusals of V(checked).
     type: str

@@ -10,6 +10,7 @@ the name identifies it to the next run.
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import os
 import shutil
@@ -96,6 +97,8 @@ def remove_leftovers() -> None:
 def identity(path: str, action: t.Any) -> Identity:
     """Returns the age identity that decrypts backups. Its file at `path` may be encrypted with Ansible Vault."""
 
+    # Ansible Vault would otherwise decrypt the key for every increment.
+    @functools.lru_cache(maxsize=None)
     def read(name: str) -> str:
         if not os.path.isfile(name):
             raise LookupError("does not exist")

@@ -14,7 +14,7 @@ from pathlib import Path
 from ansible.errors import AnsibleActionFail, AnsibleError
 
 from ..module_utils._core.options import parser, sources
-from ..module_utils._core.options.command_line import repeat_for_key_restore
+from ..module_utils._core.options.command_line import repeat_for_restore
 from ..module_utils._core.options.converters import is_literal_empty_list
 from ..module_utils._core.options.variables import PREFIX, RECIPIENTS
 from ..module_utils._core.records.options import CommandLine
@@ -131,7 +131,7 @@ class RoleVariables:
             adoptable=[name for name in sources.RECORDED if name in values and values[name] != defaults.get(name)],
         )
 
-    def command_line(self, values: t.Mapping[str, t.Any]) -> CommandLine:
+    def command_line(self, values: t.Mapping[str, t.Any], is_whole: bool) -> CommandLine:
         """Returns the arguments of this run's command line that a suggested command must repeat."""
         in_files: dict[str, t.Any] = {}
         for _path, variables in _load_extra_files(self._loader):
@@ -142,7 +142,7 @@ class RoleVariables:
             for name in extra_variables(self._loader)
             if name not in in_files or not _is_same(in_files[name], self._raw.get(name))
         ]
-        return repeat_for_key_restore(parsed_command_line(), inline, values)
+        return repeat_for_restore(parsed_command_line(), inline, values, is_whole)
 
     def unsaved(
         self, short_names: t.Iterable[str], parsed: parser.Parsed, overrides: t.Iterable[str]

@@ -249,6 +249,17 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "downgrade_info_set": Field(1302, BYTES),
     },
     "LoggedPassword": {"password": Field(2, BYTES)},
+    # The parts of an InternalRaftRequest that decide how root logs in. A hash is in Base64.
+    "LoggedAuth": {
+        "header": Field(100, "RequestHeader"),
+        "enable": Field(1000, BYTES),
+        "disable": Field(1011, BYTES),
+        "user_add": Field(1100, "LoggedNewUser"),
+        "user_delete": Field(1101, "AuthUserDeleteRequest"),
+        "user_change_password": Field(1103, "LoggedNewPassword"),
+    },
+    "LoggedNewUser": {"name": Field(1, STRING), "password": Field(2, STRING), "hash": Field(4, BYTES)},
+    "LoggedNewPassword": {"name": Field(1, STRING), "password": Field(2, STRING), "hash": Field(3, BYTES)},
     "LoggedTxn": {"success": Field(2, "LoggedOp", repeated=True), "failure": Field(3, "LoggedOp", repeated=True)},
     "LoggedOp": {"put": Field(2, BYTES), "delete_range": Field(3, BYTES), "txn": Field(4, BYTES)},
     # The key of any request, without the value of a put.

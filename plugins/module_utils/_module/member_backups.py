@@ -12,15 +12,18 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from .._core.backup.offsite import unusable
 from .._core.backup.snapshots import Snapshot
 from .._operations.backup import catalog
 from .._operations.backup.age import check_recipients
 from .._operations.backup.backups import staging_file, store_snapshot
+from .._operations.backup.offsite_check import offsite_problem
 from .._operations.backup.past_revisions import restored_revision
 from .._operations.backup.snapshot_input import is_plain
 from .._operations.backup.snapshot_records import SUFFIX, parse_members, record_warnings, snapshot_data
 from .._operations.backup.staging import copy_privately, discard, give_to_owner, remove_abandoned
 from .._operations.backup.verification import path_error, read_snapshot, require_unchanged
+from .._operations.cluster.exceptions import Refused
 from .._operations.host.atomic import flush
 from .._operations.restore.contents import read_contents
 from .._operations.restore.restore_records import read_records
@@ -43,6 +46,7 @@ def main() -> None:
             "revision_file": {"type": "path"},
             "record": {"type": "dict"},
             "recipients": {"type": "list", "elements": "str"},
+            "offsite": {"type": "dict"},
             "host": {"type": "str"},
             "dest": {"type": "path"},
             "staging": {"type": "path"},
@@ -143,9 +147,14 @@ def _store_replay(params: Params, check_mode: bool) -> Result:
     return result
 
 
-def _check_encryption(params: Params, _check_mode: bool) -> Result:
-    """Raises Refused unless `age` on this host can encrypt for all `recipients`."""
-    check_recipients(params["recipients"], params["host"])
+def _check_upload(params: Params, _check_mode: bool) -> Result:
+    """Raises Refused unless `age` can encrypt for any `recipients`, and the host has any files in `offsite`."""
+    if params["recipients"]:
+        check_recipients(params["recipients"], params["host"])
+    offsite = params["offsite"]
+    problem = offsite and offsite_problem(**offsite)
+    if problem:
+        raise Refused(unusable(params["host"], problem, offsite["user"], offsite["group"]))
     return {}
 
 
@@ -157,5 +166,5 @@ _OPERATION_BY_STATE = {
     "placed": _copy_to_target,
     "stored": _store_replay,
     "discarded": _discard_temporary_file,
-    "checked": _check_encryption,
+    "checked": _check_upload,
 }

@@ -8,13 +8,18 @@ Writes only temporary files.
 
 from __future__ import annotations
 
-import functools
 import os
 
+from ...module_utils._core.archive.neighbors import further_refusal, with_other_directories
+from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.records.snapshots import Bundle, HostFile
-from ...module_utils._core.role.data import replay
+from ...module_utils._core.refusals.refusal import Refusal
+from ...module_utils._core.role.data import replay, restore_source
+from ...module_utils._operations.archive.bucket import further_than
 from ...module_utils._operations.archive.collect import Request, collect
+from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.host.stored_format import warning_text
+from .. import _plaintext
 from .._action import Result
 from .._progress import progress
 from .._step import Call, Step
@@ -36,13 +41,40 @@ def collect_bundle(step: Step) -> Bundle | None:
             step.refuse(refusal)
         step.warn(warning_text(refusal))
         return None
-    bundle = _collect_on_host(step) if run.source["host"] else _collect_on_controller(step)
+    selection = run.source.get("selection")
+    if selection:
+        bundle = selection["bundle"]
+    else:
+        bundle = _collect_on_host(step) if run.source["host"] else _collect_on_controller(step)
     archive = bundle["archive"]
     if archive["gap"]:
         step.warn(f"The archive has a gap after entry {archive['last_index']}: {archive['gap']}.")
     if archive["fork"]:
         step.warn(f"The archive has forked: {archive['fork']}.")
     return bundle
+
+
+def choose_source(step: Step, bundle: Bundle | None) -> Choice | Refusal:
+    """Selects the last entry to replay and its sources. Refuses `end` if files near the backup have later writes."""
+    choice = replay.choose_source(step.run, bundle)
+    reach = replay.reach_of(step.run, choice, bundle)
+    if reach is None:
+        return choice
+    try:
+        with _plaintext.temporary_directory() as work, progress(lambda: "Looking for later increments"):
+            further = further_than(reach, step.identity(), work)
+    except OSError as error:
+        raise path_error(reach.path, error) from error
+    if further is None:
+        return choice
+    if isinstance(choice, Refusal):
+        return with_other_directories(choice, further, reach)
+    refusal = further_refusal(further, reach)
+    if not refusal.is_accepted(step.run.options["accept"]):
+        step.show(restore_source.further_text(step.run, further.location))
+        step.refuse(refusal)
+    step.warn(f"Accepted {refusal.code}: {refusal.message}.")
+    return choice
 
 
 def _collection_request(step: Step, snapshot: str) -> Request:
@@ -53,19 +85,15 @@ def _collection_request(step: Step, snapshot: str) -> Request:
         directory=os.path.dirname(run.snapshot["snapshot"]["path"]),
         wanted=replay.wanted_backup(run),
         until=run.options["restore_until"],
-        # The other runs also search the later writes.
-        stops_at_target=not (run.check_mode or run.operation.copies_keys),
+        stops_at_target=replay.stops_at_target(run),
     )
 
 
 def _collect_on_controller(step: Step) -> Bundle:
     """Verifies the archived WAL entries on the controller, and combines them in a temporary file there."""
-    identity = step.identity()
-    # Ansible Vault would otherwise decrypt the key for every increment.
-    identity = identity._replace(read=functools.lru_cache(maxsize=None)(identity.read))
     with snapshot_files.on_controller(step) as snapshot, progress(lambda: "Verifying the increments"):
         file = snapshot_files.new_file()
-        archive, warnings = collect(_collection_request(step, snapshot), file, identity)
+        archive, warnings = collect(_collection_request(step, snapshot), file, step.identity())
     for warning in warnings:
         step.warn(warning)
     return {"archive": archive, "file": file, "copies": []}

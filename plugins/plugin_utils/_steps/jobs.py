@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+from ...module_utils._core.backup.offsite import required_files
 from ...module_utils._core.deploy.authentication import ROOT
 from ...module_utils._core.records.desired import JobData
 from ...module_utils._core.refusals.failure import JOB_FAILED, Failure
+from ...module_utils._core.refusals.refusal import OFFSITE_UNUSABLE
 from ...module_utils._core.role.clients.root_password import PASSWORD_ERRORS
 from ...module_utils._core.role.install import jobs
 from ...module_utils._core.role.install.job_configs import textfile_path
@@ -21,15 +23,26 @@ from .._step import Call, End, Step
 
 
 def check_calls(run: Run) -> list[Call]:
-    """Returns the calls that check whether the host accepts the schedules and recipients of the jobs to install."""
+    """Returns the calls that check the schedules, the recipients and the off-site command of the jobs to install."""
     due = jobs.to_install(run)
     options = run.options
     calls = [Call("member_preflight", {"calendar": job["calendar"]}) for job in due if not job["interval"]]
     is_uploading = any(job["name"] == BACKUP for job in due) and options["backup_host_offsite_command"]
-    if is_uploading and options["backup_recipients"]:
-        args = {"state": "checked", "recipients": options["backup_recipients"], "host": run.host}
+    offsite = _offsite_requirements(run) if is_uploading else None
+    if is_uploading and (options["backup_recipients"] or offsite):
+        args = {"state": "checked", "recipients": options["backup_recipients"], "offsite": offsite, "host": run.host}
         calls.append(Call("member_backups", args))
     return calls
+
+
+def _offsite_requirements(run: Run) -> Result | None:
+    """Returns the option `offsite` of member_backups, or None if the run does not test the off-site command."""
+    options = run.options
+    if not jobs.is_applied(run, BACKUP) or OFFSITE_UNUSABLE in options["accept"]:
+        return None
+    job = run.desired["jobs"][BACKUP]
+    files = required_files(options["backup_host_offsite_command"])
+    return {"files": files, "user": job["user"], "group": job["group"], "config_dir": options["config_dir"]}
 
 
 def _job_files_call(run: Run, job: JobData) -> Call:

@@ -73,6 +73,7 @@ def _plan_data_losses(step: Step, run: Run) -> Result:
     text = disposal.plan_text(planned) + former_hosts.plan_text(run)
     if restores:
         planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))
+        planned["revisions"] += revision.in_directory(run)
         text += revision.plan_text(planned, initial_revision(run, planned)) + restoration.access_text(run)
         text += restore_plan.compare_with_snapshot(step, {host: planned["found"][host] for host in planned["fates"]})
     step.extend_plan(text)

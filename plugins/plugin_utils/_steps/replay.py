@@ -11,10 +11,12 @@ from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import deletions, earlier_restores, replay, revision
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._formats.raft.bootstrap_files import BUMP
+from ...module_utils._operations.archive.bundle import archived_writes
+from ...module_utils._operations.restore.logged_password import match_after_writes
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads
 from .._step import Call, End, Step
-from . import increments, plan, restore_source, wal
+from . import increments, plan, restore_source, snapshot_files, wal
 from .change import data_paths
 
 
@@ -47,14 +49,14 @@ def apply(step: Step) -> Result:
     earlier_result = _result_of_earlier_restore(step)
     if earlier_result:
         return earlier_result
-    earlier_bundle = run.source.get("bundle")
-    bundle = earlier_bundle or increments.collect_bundle(step)
-    choice = replay.choose_source(run, bundle)
+    has_waited = "bundle" in run.source
+    bundle = run.source["bundle"] if has_waited else increments.collect_bundle(step)
+    choice = replay.choose_source(run, bundle) if has_waited else increments.choose_source(step, bundle)
     if isinstance(choice, Refusal):
         step.when(run.options["restore_until"], "a WAL continues the backup", keep=backup)
         step.refuse(choice)
     if run.options["restore_until"] and not run.check_mode:
-        if bundle and not earlier_bundle and not replay.has_binary(run, choice):
+        if replay.needs_installation(run, choice) and not has_waited:
             # The tasks install etcd, and run this step again.
             return {**backup, "bundle": bundle}
         return _replay_wal(step, choice, listing="")
@@ -67,7 +69,19 @@ def apply(step: Step) -> Result:
     listing = deletions.deletions_text(run, later_writes)
     if run.options["restore_until"] and replay.has_binary(run, choice):
         return _replay_wal(step, choice, listing)
-    return {**backup, "notes": replay.plan_text(run, choice, used_wal, verification="") + listing}
+    notes = replay.plan_text(run, choice, used_wal, verification="") + listing
+    return {**backup, "notes": notes, "root_login": _expected_root_login(step, choice)}
+
+
+def _expected_root_login(step: Step, choice: Choice) -> str:
+    """Returns which password root would have after a replay that check mode cannot make, for lack of a binary."""
+    run = step.run
+    contents = run.snapshot_contents
+    if not (run.options["restore_until"] and run.root_password and choice.bundle and choice.bundle["file"]):
+        return contents["root_login"]
+    with snapshot_files.on_controller(step) as snapshot:
+        writes = archived_writes(choice.bundle["file"], contents["raft_index"], choice.last_index)
+        return match_after_writes(snapshot, writes, run.root_password, run.previous_root_password)
 
 
 def _result_of_earlier_restore(step: Step) -> Result | None:
@@ -128,6 +142,7 @@ def _replay_result(run: Run, replayed: Result, notes: str, verification: str) ->
         "notes": notes,
         "host": run.source["host"],
         "is_encrypted": run.source["is_encrypted"],
+        "selection": run.source.get("selection"),
         "replay": origin,
     }
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.keys.kubernetes import collector
 from ...module_utils._core.keys.restore import has_writes
+from ...module_utils._core.output.lines import wrap
 from ...module_utils._core.records.keys import OwnedData, SearchData
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
@@ -28,7 +29,10 @@ def list_deletions(step: Step) -> Result:
     if isinstance(later_writes, wal.Unusable):
         step.show(key_restore.WITHOUT_LIST)
         raise End(later_writes.result)
-    if run.options["restore_until"]:
+    selection = run.source.get("selection")
+    if selection:
+        step.show("\n".join(wrap(selection["reason"])))
+    elif run.options["restore_until"]:
         step.warn("etcd_cluster_restore_until restores nothing without etcd_cluster_restore_keys.")
     step.show(deletions.deletions_text(run, later_writes))
     return {"deletions": later_writes["deletions"], "hidden": later_writes["hidden"]}
@@ -42,7 +46,7 @@ def plan(step: Step) -> Result:
     """
     run = step.run
     bundle = increments.collect_bundle(step)
-    choice = replay.choose_source(run, bundle)
+    choice = increments.choose_source(step, bundle)
     source = run.snapshot_contents["on_host"]
     last_index = None
     verification = ""
@@ -54,8 +58,7 @@ def plan(step: Step) -> Result:
     if run.options["restore_until"]:
         if isinstance(choice, Refusal):
             step.refuse(choice)
-        if bundle:
-            step.show(replay.archive_text(run, choice))
+        step.show(replay.archive_text(run, choice))
         _used_wal, source, verified_index = wal.replay(step, choice)
         last_index = choice.last_index
         verification = replay.verification_text(run, last_index, verified_index)

@@ -9,9 +9,13 @@ import os
 import typing as t
 from pathlib import Path
 
-from ...module_utils._core.records.snapshots import FoundFile, HostFile, Listing
-from ...module_utils._core.role.data import restore_source
+from ...module_utils._core.archive.listing import Location
+from ...module_utils._core.output.report import refusal_result
+from ...module_utils._core.records.snapshots import FoundFile, HostFile, Listing, SelectionData
+from ...module_utils._core.role.data import replay, restore_source
 from ...module_utils._core.role.run.state import Run
+from ...module_utils._operations.archive.bucket import Bucket, Selected
+from ...module_utils._operations.archive.bucket_files import parse_location
 from ...module_utils._operations.archive.directory import has_increments
 from ...module_utils._operations.backup.age import is_encrypted
 from ...module_utils._operations.backup.catalog import build_listing, is_replayed
@@ -19,12 +23,13 @@ from ...module_utils._operations.backup.encrypted import decrypt_into
 from ...module_utils._operations.backup.snapshot_input import open_snapshot, refusals_naming
 from ...module_utils._operations.backup.snapshot_records import SUFFIX, record_warnings, snapshot_data
 from ...module_utils._operations.backup.verification import path_error
+from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.restore.contents import read_contents
 from .. import _plaintext
 from .._action import Result
 from .._progress import progress
 from .._scope import CONTROLLER, reads
-from .._step import Call, Step
+from .._step import Call, End, Step
 from . import restore_plan, snapshot_files
 from .snapshot_files import snapshot_limits
 
@@ -39,6 +44,8 @@ def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
     If no machine has it, refuses with a list of the existing backups. `run` is that of a reachable host.
     """
     path = run.options.get("restore_from", "")
+    if parse_location(path):
+        return None
     hosts = restore_source.searched_hosts(run)
     is_local = os.path.lexists(path)
     if is_local and not is_replayed(path):
@@ -65,6 +72,9 @@ def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
 @reads(CONTROLLER)
 def verify(step: Step) -> Result:
     """Finds the snapshot to restore, decrypts it if needed, and verifies it. Returns its description and origin."""
+    location = parse_location(step.run.options.get("restore_from", ""))
+    if location:
+        return _select_from(step, location)
     located = locate(step, step.run)
     path = os.path.abspath(step.run.options["restore_from"])
     if located:
@@ -73,7 +83,13 @@ def verify(step: Step) -> Result:
     else:
         host = ""
         is_archived = has_increments(path)
-    origin: Result = {"host": host, "is_encrypted": False, "replay": None, "has_increments": is_archived}
+    origin: Result = {
+        "host": host,
+        "is_encrypted": False,
+        "replay": None,
+        "has_increments": is_archived,
+        "selection": None,
+    }
     if is_archived and not (step.run.options["restore_until"] or step.run.operation.copies_keys):
         step.warn(restore_source.UNUSED_INCREMENTS)
     file = path
@@ -91,6 +107,42 @@ def verify(step: Step) -> Result:
         return {**_describe_on_controller(step, file, path), **origin}
     except OSError as error:
         raise path_error(path, error) from error
+
+
+def _select_from(step: Step, location: Location) -> Result:
+    """Selects and verifies a backup and its increments in a directory. Returns the same as `verify`."""
+    try:
+        selected = _search_directory(step, location)
+        file = selected.snapshot.path
+        snapshot = snapshot_data(selected.snapshot._replace(path=selected.path))
+        contents = restore_plan.describe_contents(step, snapshot, read_contents(file, file), file)
+    except OSError as error:
+        raise path_error(location.directory, error) from error
+    selection: SelectionData = {
+        "bundle": {"archive": selected.archive, "file": selected.bundle, "copies": []},
+        "reason": selected.reason,
+        "last_revision": selected.last_revision,
+    }
+    origin = {"host": "", "is_encrypted": file != selected.path, "replay": None, "has_increments": True}
+    return {"snapshot": snapshot, **contents, **origin, "selection": selection}
+
+
+def _search_directory(step: Step, location: Location) -> Selected:
+    """Returns what restores the target from a directory. If that is refused or unset, lists the directory first."""
+    run = step.run
+    until = run.options["restore_until"]
+    with progress(lambda: f"Reading {location.directory}"):
+        bucket = Bucket(location, step.identity(), _plaintext.new_directory())
+        try:
+            if not until:
+                raise Refused(restore_source.no_target_refusal(location))
+            return bucket.select(until, run.operation.copies_keys, replay.stops_at_target(run))
+        except Refused as refused:
+            listing = step.show(restore_source.directory_text(run, bucket.clusters, location))
+            raise End({"failed": True, **refusal_result(refused.refusal), **listing}) from None
+        finally:
+            for warning in bucket.warnings:
+                step.warn(warning)
 
 
 def _fetch_with_record(step: Step, on_host: HostFile, original: FoundFile) -> str:

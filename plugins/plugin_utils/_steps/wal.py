@@ -104,6 +104,7 @@ def _first_usable(
             }
             if choice.bundle:
                 args["archived"] = increments.provide_bundle(step, choice.bundle, candidate.host)
+            if choice.bundle or not candidate.uses_wal:
                 args["uses_wal"] = candidate.uses_wal
             if not args["path"]:
                 on_controller = on_controller or stack.enter_context(snapshot_files.on_controller(step))

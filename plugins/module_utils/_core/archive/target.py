@@ -11,10 +11,12 @@ import typing as t
 from ..backup.point_in_time import END
 from ..records.snapshots import ArchiveData
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Text, advise, join_advice
 from ..refusals.refusal import Refusal
 from ..state.times import unix_time, utc_text
 
-_UNTIL = "etcd_cluster_restore_until"
+_UNTIL = terms.option("until")
 
 
 def target_time(until: str) -> float | None:
@@ -29,22 +31,23 @@ def resolve_restore_target(until: str, archive: ArchiveData | None) -> str | Ref
     time = target_time(until)
     if time is None:
         return until or END
+    if archive and archive["moment"] and time <= archive["ends_at"]:
+        return str(archive["moment"]["index"])
     if archive and archive["gap"] and time > archive["ends_at"]:
         return gap_refusal(archive, archive["last_index"])
     if not (archive and archive["count"]):
         return Refusal(
             codes.WAL_INCOMPLETE,
-            f"{_UNTIL} is a time, but no increment continues the backup, and a member's WAL has no times",
-            f"Put the backup's increments beside it, or set {_UNTIL} to a Raft index or {END}.",
+            "the target is a time, but no increment continues the backup, and a member's WAL has no times",
+            advise("Put the backup's increments beside it, or set {} to a Raft index or {}.", _UNTIL, END),
         )
     period = f"{utc_text(math.ceil(archive['begins_at']))} to {utc_text(math.floor(archive['ends_at']))}"
-    message = f"{_UNTIL} is {until}, but the increments of this backup cover only {period}"
+    message = f"the target is {until}, but the increments of this backup cover only {period}"
     if archive["moment"] is None:
-        return Refusal(codes.INVALID_VARIABLE, message, "Set etcd_cluster_restore_from to an older backup.")
-    if time > archive["ends_at"]:
-        step = f"For all archived writes, use -e {_UNTIL}={archive['last_index']}."
-        return Refusal(codes.INVALID_VARIABLE, message, step)
-    return str(archive["moment"]["index"])
+        step = advise("Use an older backup, or set {} to a time in that period.", _UNTIL)
+    else:
+        step = advise("For all archived writes, use {}.", terms.setting("until", str(archive["last_index"])))
+    return Refusal(codes.INVALID_VARIABLE, message, step)
 
 
 def gap_refusal(archive: ArchiveData, reachable: int) -> Refusal:
@@ -52,30 +55,32 @@ def gap_refusal(archive: ArchiveData, reachable: int) -> Refusal:
 
     `reachable` is the last entry that the increments or a member's WAL can provide.
     """
-    steps = ["Copy the increments again, or add those of another host."]
+    steps: list[Text] = ["Copy the increments again, or add those of another host."]
     if archive["is_ambiguous"]:
         # Any index or backup that could be named here may be of the abandoned history.
         steps.append(
             "Then move the increments of the abandoned history out of the directory, and restore the backup after "
             "which the others are named."
         )
-        return Refusal(codes.WAL_INCOMPLETE, archive["gap"], " ".join(steps))
+        return Refusal(codes.WAL_INCOMPLETE, archive["gap"], join_advice(" ", steps))
     if archive["later_backup"]:
         steps.append(f"For the latest state, restore the backup {archive['later_backup']} instead.")
-    steps.append(f"To lose the later writes, use -e {_UNTIL}={reachable}.")
+    steps.append(advise("To lose the later writes, use {}.", terms.setting("until", str(reachable))))
     message = f"the last entry that can be reached is {reachable}: {archive['gap']}"
-    return Refusal(codes.WAL_INCOMPLETE, message, " ".join(steps))
+    return Refusal(codes.WAL_INCOMPLETE, message, join_advice(" ", steps))
 
 
-def archive_sentences(until: str, archive: ArchiveData) -> t.Iterator[str]:
-    """Yields sentences that say where the archive ends and, if `until` is a time, which entry it selects."""
-    if archive["count"]:
+def archive_sentences(until: str, archive: ArchiveData | None, backup_time: str) -> t.Iterator[str]:
+    """Yields sentences that say where the increments end and, if `until` is a time, which entry it selects."""
+    if archive and archive["count"]:
         yield (
-            f"The archive ends with entry {archive['last_index']}, at {utc_text(math.floor(archive['ends_at']))} "
-            f"(increments: {archive['count']})."
+            f"The increments that were read ({archive['count']}) end with entry {archive['last_index']}, at "
+            f"{utc_text(math.floor(archive['ends_at']))}."
         )
     else:
-        yield "No increment follows this backup."
+        yield f"No increment follows this backup, whose data ends at {backup_time}."
+    if archive is None:
+        return
     if archive["fork"]:
         yield f"The archive has forked: {archive['fork']}."
     time = target_time(until)

@@ -13,7 +13,8 @@ import typing as t
 
 from ..records.snapshots import Bundle, LogData
 from ..refusals import refusal as codes
-from ..refusals.advice import join_advice
+from ..refusals import terms
+from ..refusals.advice import advise, join_advice
 from ..refusals.refusal import Refusal
 from ..state.quorum import Quorum
 
@@ -99,7 +100,7 @@ def choose_replay(
     last_index = last_committed if until == END else int(until)
     candidates = [candidate for candidate in ranked if max(backup.raft_index, candidate.committed) >= last_index]
     if not candidates:
-        return _not_committed(last_index, last_committed)
+        return entry_not_committed(last_index, last_committed)
     return Choice(last_index, candidates, behind=ranked[len(candidates) :])
 
 
@@ -174,11 +175,11 @@ def _no_usable_log(
     )
 
 
-def _not_committed(index: int, committed: int) -> Refusal:
+def entry_not_committed(index: int, committed: int) -> Refusal:
     return Refusal(
         codes.ENTRY_NOT_COMMITTED,
         f"entry {index} is not known to be committed; the last committed entry is {committed}",
-        f"Choose an earlier entry, or use -e etcd_cluster_restore_until={END}.",
+        advise("Choose an earlier entry, or use {}.", terms.setting("until", END)),
     )
 
 
@@ -200,14 +201,17 @@ def other_history(directory: str, difference: str) -> Refusal:
 
 def replay_differs(difference: str, verified_index: int, accept: t.Sequence[str]) -> Refusal:
     """Returns the refusal for a replay whose result the original cluster never had."""
-    accepted = ",".join([*accept, codes.REPLAY_DIFFERS])
+    accepted = terms.accept(",".join([*accept, codes.REPLAY_DIFFERS]))
     return Refusal(
         codes.REPLAY_DIFFERS,
         f"the replay differs from the original cluster after entry {verified_index}, the last that is verified. "
         f"{difference}",
-        "Restore a later backup if there is one, or replay with the etcd version that the cluster ran at the time. "
-        f"To lose the later writes, use -e etcd_cluster_restore_until={verified_index}. "
-        f"To restore the differing result, add -e etcd_cluster_accept={accepted}.",
+        advise(
+            "Restore a later backup if there is one, or replay with the etcd version that the cluster ran at the time. "
+            "To lose the later writes, use {}. To restore the differing result, add {}.",
+            terms.setting("until", str(verified_index)),
+            accepted,
+        ),
     )
 
 
@@ -217,8 +221,18 @@ def compaction_differs(before: tuple[int, int], after: tuple[int, int]) -> Refus
         codes.REPLAY_DIFFERS,
         f"etcd has changed the replayed database from revision {before[0]} with {before[1]} keys to revision "
         f"{after[0]} with {after[1]} keys during its compaction",
-        f"Set etcd_cluster_restore_until to an earlier entry, or use another etcd version. {_WITHOUT_REPLAY}",
+        advise("Set {} to an earlier entry, or use another etcd version.", terms.option("until")),
     )
+
+
+def verification_text(start: int, last_index: int, verified_index: int) -> str:
+    """Returns the sentences that say up to which entry a replay from the entry `start` is known to be right."""
+    if verified_index >= last_index:
+        return f"The result is verified against the original cluster up to its last entry, {last_index}."
+    unverified = f"The entries {verified_index + 1} to {last_index} are unverified."
+    if verified_index <= start:
+        return f"The replay is not verified against the original cluster. {unverified}"
+    return f"The result is verified against the original cluster up to entry {verified_index}. {unverified}"
 
 
 def no_usable_wal(refusals: t.Sequence[tuple[str, Refusal]], choice: Choice, start: int) -> Refusal:

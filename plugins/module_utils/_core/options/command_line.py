@@ -50,10 +50,13 @@ def extra_variable(name: str, value: object) -> list[str]:
     return ["-e", json.dumps({PREFIX + name: value})]
 
 
-def repeat_for_key_restore(
-    cli_options: t.Mapping[str, t.Any], inline_names: t.Iterable[str], values: t.Mapping[str, t.Any]
+def repeat_for_restore(
+    cli_options: t.Mapping[str, t.Any],
+    inline_names: t.Iterable[str],
+    values: t.Mapping[str, t.Any],
+    is_whole: bool = False,
 ) -> CommandLine:
-    """Returns the ansible-playbook arguments that repeat this run to restore keys, and names what may be secret.
+    """Returns the ansible-playbook arguments that repeat this run to restore keys or, if `is_whole`, the cluster.
 
     `cli_options` is the parsed command line, `inline_names` has the names in its `-e NAME=VALUE`, and `values` has the
     role's variables. An option or variable that may hold a secret is only named, in `omitted`.
@@ -61,7 +64,8 @@ def repeat_for_key_restore(
     arguments: list[str] = []
     for name in _OPTIONS:
         arguments += _option_arguments(name, cli_options.get(name))
-    arguments += map(_key_restore_playbook, cli_options.get("args", ()))
+    playbooks = cli_options.get("args", ())
+    arguments += playbooks if is_whole else map(_key_restore_playbook, playbooks)
     for text in cli_options.get("extra_vars", ()):
         if text.startswith("@"):
             arguments += ["-e", text]
@@ -73,7 +77,7 @@ def repeat_for_key_restore(
         elif name == RECIPIENTS and not values.get(name):
             # A literal [] would be the consent to a plain backup.
             continue
-        elif variable.use & _NEEDED_USES and variable.name not in _NOT_REPEATED and name in values:
+        elif (is_whole or variable.use & _NEEDED_USES) and variable.name not in _NOT_REPEATED and name in values:
             arguments += extra_variable(variable.name, values[name])
     return {"arguments": arguments, "omitted": omitted}
 

@@ -14,6 +14,9 @@ import typing as t
 from ..state.times import MissingZone, unix_time, utc_text
 from .converters import ConversionError, optional_text
 
+# The name of a backup has no colons.
+_IN_FILE_NAME = re.compile(r"t(\d\d)-(\d\d)-(\d\d)")
+
 
 def log_position(value: t.Any) -> str:
     """Converts etcd_cluster_restore_until to a Raft index without leading zeros, `end`, a UTC time, or empty text."""
@@ -23,7 +26,7 @@ def log_position(value: t.Any) -> str:
     if re.fullmatch("[0-9]{1,20}", word):
         return str(int(word))
     try:
-        return utc_text(unix_time(word))
+        return utc_text(unix_time(_IN_FILE_NAME.sub(r"t\1:\2:\3", word)))
     except MissingZone:
         raise ConversionError("The time has no zone. Add Z for UTC, or an offset such as +01:00.") from None
     except ValueError:

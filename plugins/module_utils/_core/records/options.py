@@ -193,6 +193,7 @@ class Options(Variables, HostFacts):
     # Where the run's variables come from, as the fields of a Sources.
     sources: Data
     command_line: CommandLine
+    whole_command_line: CommandLine
     other_data: list[str]
     adopted: dict[str, Adopted]
     addressing: Addressing

@@ -139,6 +139,7 @@ class ArchiveData(t.TypedDict):
     # Whether a member of the backup has saved any of the increments beside it, even for another backup.
     is_related: bool
     count: int
+    directories: list[str]
     last_index: int
     last_digest: str
     begins_at: float
@@ -207,13 +208,26 @@ class ReplayData(t.TypedDict):
     verification: str
 
 
+class SelectionData(t.TypedDict):
+    """The increments that were selected with a backup from a directory, and the sentences that say why.
+
+    `last_revision` is the highest revision that the directory's files of that cluster show.
+    """
+
+    bundle: Bundle
+    reason: str
+    last_revision: int
+
+
 class SourceData(t.TypedDict):
     """The origin of the snapshot to restore. `host` is empty for a file on the controller."""
 
     host: str
     is_encrypted: bool
     has_increments: bool
-    # Set only while the replay waits for etcd to be installed.
+    # None unless etcd_cluster_restore_from is a directory.
+    selection: SelectionData | None
+    # Present only while the replay waits for etcd to be installed.
     bundle: Bundle | None
     replay: ReplayData | None
 

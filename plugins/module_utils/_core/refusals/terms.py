@@ -27,6 +27,8 @@ VARIABLES = {
     "password": "root_password",
     "name": "member_name",
     "cluster_name": "name",
+    "src": "restore_from",
+    "until": "restore_until",
     "max_size": "restore_max_size",
     "skip_hash_check": "restore_skip_hash_check",
     "recipients": "backup_recipients",

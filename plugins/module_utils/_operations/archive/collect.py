@@ -8,6 +8,7 @@ If they have forked, it takes the history that the cluster has continued, or els
 
 from __future__ import annotations
 
+import os
 import typing as t
 
 from ..._core.archive.forks import Fork, fork_of, latest_backups, of_same_cluster
@@ -18,9 +19,10 @@ from ..backup.encrypted import Identity
 from ..host.digest import file_digest
 from .chain import Chain, Request
 from .conflicts import Conflicts
+from .directory import find_increments
 from .found_increments import FoundIncrements
 
-__all__ = ["Request", "collect"]
+__all__ = ["Request", "collect", "collect_among"]
 
 
 def collect(request: Request, bundle_path: str, identity: Identity | None) -> tuple[ArchiveData, list[str]]:
@@ -29,19 +31,26 @@ def collect(request: Request, bundle_path: str, identity: Identity | None) -> tu
     Returns a description of the archive, and warnings. `identity` decrypts increments, and is None on a host. Raises
     Refused and OSError.
     """
-    collector = _Collector(request, bundle_path, identity)
-    return collector.choose_history(), collector.warnings
+    unreadable: list[str] = []
+    found = FoundIncrements(find_increments(request.directory, unreadable=unreadable), bundle_path, identity)
+    collector = _Collector(found, request, bundle_path)
+    return collector.choose_history(), [*unreadable, *collector.warnings]
+
+
+def collect_among(found: FoundIncrements, request: Request, bundle_path: str) -> ArchiveData:
+    """Does the same as `collect` with increments that are already known to be of the backup's cluster."""
+    return _Collector(found, request, bundle_path).choose_history()
 
 
 class _Collector:
     """The increments beside a backup, of which one chain is chosen."""
 
-    def __init__(self, request: Request, bundle_path: str, identity: Identity | None) -> None:
+    def __init__(self, found: FoundIncrements, request: Request, bundle_path: str) -> None:
         self._request = request
         self._bundle_path = bundle_path
-        self._found = FoundIncrements(request.directory, bundle_path, identity)
+        self._found = found
         self._selection = Selection(request.wanted, self._found.paths)
-        self.warnings = self._found.warnings
+        self.warnings: list[str] = []
 
     def _new_chain(self) -> Chain:
         return Chain(self._request, self._found, self._selection, self._bundle_path)
@@ -107,6 +116,7 @@ class _Collector:
             "sha256": file_digest(self._bundle_path),
             "is_related": any(name.member_id in self._request.wanted.member_ids for name in self._found.paths),
             "count": len(chain.headers),
+            "directories": sorted({os.path.dirname(self._found.path_of(header)) for header in chain.headers}),
             "last_index": chain.reached,
             "last_digest": last.last_digest if last else "",
             "begins_at": chain.timeline.begins_at,

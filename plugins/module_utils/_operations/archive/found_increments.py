@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Opens and verifies the increments (files of archived WAL entries) below a directory."""
+"""Opens and verifies increments (files of archived WAL entries)."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..._core.archive.increments import Header, Name
 from ..backup.age import is_encrypted
 from ..backup.encrypted import Identity, decrypt
 from ..cluster.exceptions import Refused
-from .directory import find_increments
+from .directory import IncrementPath
 from .increment_file import DamagedIncrement, Increment
 
 _ENCRYPTED_ON_HOST = "only the controller can decrypt it, so copy the backup and its increments there"
@@ -24,20 +24,18 @@ class Unusable(OSError):
 
 
 class FoundIncrements:
-    """The increments below a directory. `paths` has the copies of each, and `warnings` the unreadable directories.
+    """A set of increments. `paths` has the copies of each, and `problems` says by path why a copy was unusable.
 
     `identity` decrypts increments into a file beside `scratch`, and is None on a host.
     """
 
-    def __init__(self, directory: str, scratch: str, identity: Identity | None) -> None:
-        self.warnings: list[str] = []
+    def __init__(self, found: t.Iterable[IncrementPath], scratch: str, identity: Identity | None) -> None:
+        self.problems: dict[str, str] = {}
         self.paths: dict[Name, list[str]] = {}
         self._headers: dict[str, Header] = {}
         self._scratch = scratch
         self._identity = identity
-        for name, path in sorted(
-            find_increments(directory, unreadable=self.warnings), key=lambda found: len(found.path)
-        ):
+        for name, path in sorted(found, key=lambda increment: len(increment.path)):
             self.paths.setdefault(name, []).append(path)
 
     def headers(self, name: Name) -> list[Header]:
@@ -66,9 +64,11 @@ class FoundIncrements:
                 file = stack.enter_context(self._open_plain(path))
                 increment = _read_verified(file, path, name)
             except (DamagedIncrement, OSError) as error:
-                raise Unusable(f"{path} is unusable: {error}") from error
+                self.problems[path] = f"{path} is unusable: {error}"
+                raise Unusable(self.problems[path]) from error
             except Refused as refused:
-                raise Unusable(refused.refusal.message) from refused
+                self.problems[path] = refused.refusal.message
+                raise Unusable(self.problems[path]) from refused
             self._headers[path] = increment.header
             yield increment, file
 

@@ -35,13 +35,17 @@ def read_root_hash(path: str) -> bytes | None:
     The result is None if authentication is disabled, and empty if root has no password. Raises OSError and bbolt's
     errors.
     """
+    is_enabled, stored = read_root(path)
+    return (stored or b"") if is_enabled else None
+
+
+def read_root(path: str) -> tuple[bool, bytes | None]:
+    """Returns whether a database file has authentication, and the hash of root's password; None without that user."""
     with open(path, "rb") as file:
         database = Database(lambda position, size: os.pread(file.fileno(), size, position))
-        if dict(database.items(b"auth")).get(b"authEnabled") != b"\1":
-            return None
-        users = dict(database.items(_USERS))
-        root = decode("User", users.get(_ROOT, b""))
-        return t.cast(bytes, root.get("password", b""))
+        is_enabled = dict(database.items(b"auth")).get(b"authEnabled") == b"\1"
+        record = dict(database.items(_USERS)).get(_ROOT)
+    return is_enabled, None if record is None else t.cast(bytes, decode("User", record).get("password", b""))
 
 
 def match_root_password(stored: bytes | None, password: str, previous: str = "") -> str:
@@ -67,6 +71,11 @@ def new_hash(stored: bytes, password: str, cluster_id: int) -> bytes | None:
     salt = seed[: _SALT_SIZE - 1].encode() + b"."
     prefix = stored[: len(_DEFAULT_PREFIX)] if len(stored) == _HASH_SIZE else _DEFAULT_PREFIX
     return _bcrypt(password, prefix + salt)
+
+
+def cheap_hash(password: str) -> bytes:
+    """Returns a hash that serves only for a comparison in this process; empty if it cannot be computed."""
+    return _bcrypt(password, _FASTEST_SETTING) or b""
 
 
 def store_root_hash(database: Transaction, hashed: bytes) -> None:

@@ -64,7 +64,8 @@ def _group_lines(run: Run, search: SearchData) -> t.Iterator[str]:
         for note in _group_caveats(group, groups):
             yield from wrap(note, "    # ", "    # ")
         if group["until"] is not None:
-            command = _restore_command(run, group["patterns"], *extra_variable("restore_until", group["until"]))
+            until = extra_variable("restore_until", group["until"])
+            command = _restore_command(run, run.options["restore_from"], group["patterns"], *until)
             yield f"    {command}"
 
 
@@ -112,15 +113,17 @@ def _hidden_lines(run: Run, hidden: HiddenData) -> t.Iterator[str]:
     if hidden["has_more_patterns"]:
         places += " and elsewhere"
     yield from wrap(f"{summary} in {places}. To see them, select their keys in check mode:")
-    yield f"    {_restore_command(run, hidden['patterns'][:1], '--check')}"
+    # A directory would need a target, with which check mode lists no deletions.
+    source = run.snapshot["snapshot"]["path"] if run.source.get("selection") else run.options["restore_from"]
+    yield f"    {_restore_command(run, source, hidden['patterns'][:1], '--check')}"
 
 
-def _restore_command(run: Run, patterns: list[str], *options: str) -> str:
-    """Returns an ansible-playbook command that restores the keys matching `patterns` from this run's backup."""
+def _restore_command(run: Run, source: str, patterns: list[str], *options: str) -> str:
+    """Returns an ansible-playbook command that restores the keys matching `patterns` from a backup or a directory."""
     selection = patterns[0] if len(patterns) == 1 else patterns
     arguments = [
         *run.options["command_line"]["arguments"],
-        *extra_variable("restore_from", run.options["restore_from"]),
+        *extra_variable("restore_from", source),
         *options,
         *extra_variable("restore_keys", selection),
     ]

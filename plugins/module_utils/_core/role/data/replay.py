@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ...archive import target
+from ...archive.neighbors import Reach
 from ...archive.selection import Wanted
 from ...backup import point_in_time
 from ...backup.checkpoints import Checkpoint
@@ -17,6 +18,7 @@ from ...records.cluster import MemberProgress
 from ...records.snapshots import ArchiveData, Bundle, ReplayOrigin
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
+from ...state.hosts import ABSENT, EMPTY, STAGED
 from ...state.times import unix_time
 from ..run.state import Run
 
@@ -36,6 +38,11 @@ def wanted_backup(run: Run) -> Wanted:
         cluster_id=snapshot["cluster_id"] or "",
         taken_at=taken_at,
     )
+
+
+def stops_at_target(run: Run) -> bool:
+    """Returns whether the run needs no increment after its target. The other runs also search the later writes."""
+    return not (run.check_mode or run.operation.copies_keys)
 
 
 def needs_controller_refusal(run: Run) -> Refusal:
@@ -80,6 +87,9 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     archived = []
     if archive and archive["is_related"]:
         archived = [Candidate(host.host, NO_LOG, archive["last_index"]) for host in run.everywhere]
+    elif run.options["restore_until"] == END and not logs and _has_no_data(run):
+        # Nothing has followed the backup, so it is the latest state.
+        archived = [Candidate(host.host, NO_LOG, backup.raft_index) for host in run.everywhere]
     choice = point_in_time.choose_replay(backup, logs, until, again, archived)
     if isinstance(choice, Refusal):
         return choice
@@ -90,6 +100,25 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     # WALs precede the archive. The host that has the backup comes first, because nothing must be copied to it.
     ordered = sorted(candidates, key=lambda candidate: (not candidate.uses_wal, candidate.host != run.source["host"]))
     return choice._replace(candidates=ordered)
+
+
+def _has_no_data(run: Run) -> bool:
+    """Returns whether no host has a member's data, not even a part that may be newer than the backup."""
+    return all(host["data_dir"]["state"] in (ABSENT, EMPTY, STAGED) for host in run.hosts)
+
+
+def reach_of(run: Run, choice: Choice | Refusal, bundle: Bundle | None) -> Reach | None:
+    """Returns how far `end` gets from a backup file on the controller. None for any other target or source."""
+    if run.options["restore_until"] != END or run.source["host"] or run.source.get("selection"):
+        return None
+    snapshot = run.snapshot["snapshot"]
+    member_ids = [member["id"] for member in snapshot["members"] or ()]
+    if not isinstance(choice, Refusal):
+        uses_wal = any(candidate.uses_wal for candidate in choice.candidates)
+        return Reach(snapshot["path"], member_ids, choice.last_index, uses_wal)
+    if bundle and bundle["archive"]["gap"] and not bundle["archive"]["is_ambiguous"]:
+        return Reach(snapshot["path"], member_ids, bundle["archive"]["last_index"], uses_wal=False)
+    return None
 
 
 def preferring_archive(choice: Choice) -> Choice:
@@ -139,14 +168,15 @@ def has_binary(run: Run, choice: Choice) -> bool:
     return any(host.observed["version"] or host.desired["image"] for host in hosts)
 
 
+def needs_installation(run: Run, choice: Choice) -> bool:
+    """Returns whether etcd must be installed for a replay that needs no member's WAL, as on new hosts."""
+    needs_no_wal = choice.bundle is not None or not choice.candidates[0].uses_wal
+    return needs_no_wal and not has_binary(run, choice)
+
+
 def verification_text(run: Run, last_index: int, verified_index: int) -> str:
     """Returns the sentences that say up to which entry a replay is known to equal the original cluster."""
-    if verified_index >= last_index:
-        return f"The result is verified against the original cluster up to its last entry, {last_index}."
-    unverified = f"The entries {verified_index + 1} to {last_index} are unverified."
-    if verified_index <= run.snapshot_contents["raft_index"]:
-        return f"The replay is not verified against the original cluster. {unverified}"
-    return f"The result is verified against the original cluster up to entry {verified_index}. {unverified}"
+    return point_in_time.verification_text(run.snapshot_contents["raft_index"], last_index, verified_index)
 
 
 def plan_text(run: Run, choice: Choice, used: Candidate, verification: str) -> str:
@@ -158,10 +188,14 @@ def plan_text(run: Run, choice: Choice, used: Candidate, verification: str) -> s
 
 
 def archive_text(run: Run, choice: Choice) -> str:
-    """Returns the plan's paragraph on the backup's WAL archive, or an empty string if there is no archive."""
-    if choice.bundle is None:
+    """Returns the plan's paragraph on the backup and its increments. Empty if only a member's WAL continues it."""
+    if choice.bundle is None and choice.candidates[0].uses_wal:
         return ""
-    return _paragraph(target.archive_sentences(run.options["restore_until"], choice.bundle["archive"]))
+    selection = run.source.get("selection")
+    reasons = [selection["reason"]] if selection else []
+    archive = choice.bundle["archive"] if choice.bundle else None
+    sentences = target.archive_sentences(run.options["restore_until"], archive, run.snapshot_contents["time"])
+    return _paragraph([*reasons, *sentences])
 
 
 def _paragraph(sentences: t.Iterable[str]) -> str:
@@ -190,8 +224,12 @@ def _replay_sentences(run: Run, choice: Choice, used: Candidate, verification: s
                 f"etcd_cluster_restore_until to the last entry to apply, or to {END}."
             )
         return
-    yield f"The backup ends with entry {start}. The {source} continues it up to entry {last}."
-    yield verification or f"Check mode has no etcd binary on {used.host}, so the figures above are those of the backup."
+    if last > start or used.uses_wal:
+        yield f"The backup ends with entry {start}. The {source} continues it up to entry {last}."
+        yield (
+            verification
+            or f"Check mode has no etcd binary on {used.host}, so the figures above are those of the backup."
+        )
     yield from _lost_writes_sentences(choice, used, until)
 
 
@@ -210,7 +248,7 @@ def _lost_writes_sentences(choice: Choice, used: Candidate, until: str) -> t.Ite
             "the last acknowledged writes."
         )
     elif not used.uses_wal:
-        yield "Any writes after the end of the archive are lost."
+        yield "Any later writes are lost."
 
 
 def unavailable_text(cause: str) -> str:

@@ -5,8 +5,14 @@
 
 from __future__ import annotations
 
+import functools
+import shlex
 import typing as t
 
+from ...archive.histories import Cluster
+from ...archive.listing import Location, listing_text
+from ...backup.point_in_time import END
+from ...options.command_line import extra_variable
 from ...output.lines import table
 from ...records.snapshots import FoundFile, ListedBackup, Listing
 from ...refusals import refusal as codes
@@ -129,6 +135,38 @@ def _backup_row(place: str, backup: ListedBackup) -> tuple[str, ...]:
         note = f", replayed to {backup['replay']['until']}"
     numbers = ("unknown" if number is None else str(number) for number in (backup["revision"], backup["key_count"]))
     return (backup["taken_at"].replace("T", " ").rstrip("Z"), *numbers, place + note, backup["path"])
+
+
+def directory_text(run: Run, clusters: t.Sequence[Cluster], location: Location) -> str:
+    """Returns the listing of a directory's clusters, each with the command that restores its latest state."""
+    return listing_text(clusters, location, functools.partial(_command_for_end, run))
+
+
+def further_text(run: Run, location: Location) -> str:
+    return f"\nTo restore the latest state:\n    {_command_for_end(run, location.text)}\n"
+
+
+def _command_for_end(run: Run, source: str) -> str:
+    """Returns the command that repeats this run for the end of another source, and a comment on what it leaves out."""
+    repeated = run.options["command_line" if run.operation.copies_keys else "whole_command_line"]
+    arguments = ["ansible-playbook", *repeated["arguments"]]
+    if run.options.get("restore_keys"):
+        arguments += extra_variable("restore_keys", run.options["restore_keys"])
+    command = shlex.join([*arguments, *extra_variable("restore_from", source), *extra_variable("restore_until", END)])
+    if repeated["omitted"]:
+        return f"{command}\n    # Add these arguments, which may hold secrets: {', '.join(repeated['omitted'])}"
+    return command
+
+
+def no_target_refusal(location: Location) -> Refusal:
+    return Refusal(
+        codes.INVALID_VARIABLE,
+        f"{location.directory} is a directory, and etcd_cluster_restore_until does not say which state to restore",
+        advise(
+            "For the latest state, run the command above. For an earlier one, use {} with a time in a listed period.",
+            terms.setting("until", "TIME"),
+        ),
+    )
 
 
 def encrypts_backup(run: Run) -> bool:

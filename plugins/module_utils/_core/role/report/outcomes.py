@@ -176,7 +176,7 @@ def _restore_notes(run: Run) -> Notes:
         )
         return
     replay = run.source["replay"]
-    source = run.options["restore_from"]
+    source = run.snapshot["snapshot"]["path"] if run.source.get("selection") else run.options["restore_from"]
     if run.source["host"]:
         source += f" on {run.source['host']}"
     if replay:

@@ -1,0 +1,185 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Chooses the history, the backup and the increments for a restore target, among those of a downloaded directory."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..backup.point_in_time import END
+from ..records.snapshots import ArchiveData, MomentData
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Text, advise
+from ..refusals.refusal import Refusal
+from ..state.times import utc_text
+from .histories import Cluster, History, Series
+from .listing import Location
+from .periods import last_saved_index, periods_of
+from .target import target_time
+
+
+def choose_cluster(clusters: t.Sequence[Cluster], location: Location) -> Cluster | Refusal:
+    """Returns the only cluster, or that with the location's label. A label leaves out the later restores."""
+    if not location.label and len(clusters) == 1:
+        return clusters[0]
+    for cluster in clusters:
+        for position, history in enumerate(cluster, 1):
+            if history.label == location.label:
+                return cluster[:position]
+    if location.label:
+        problem = f"no cluster {location.label}"
+    else:
+        problem = f"the files of {len(clusters)} clusters, and nothing shows which one to restore"
+    return Refusal(codes.AMBIGUOUS_SOURCE, f"{location.directory} has {problem}", name_a_cluster(location))
+
+
+def name_a_cluster(location: Location) -> Text:
+    return advise("Name one of the listed clusters with {}.", terms.setting("src", f"{location.directory}@CLUSTER"))
+
+
+def choose_history(cluster: Cluster, until: str, location: Location) -> History | Refusal:
+    """Returns the history that a cluster had at the target. Refuses a time that is in none of its periods."""
+    if until == END:
+        return cluster[-1]
+    time = target_time(until)
+    if time is not None:
+        return _history_at(cluster, time, location)
+    index = int(until)
+    begun = [history for history in cluster if any(series.raft_index <= index for series in history.series)]
+    holders = [history for history in begun if any(series.last_index >= index for series in history.series)]
+    if len(holders) > 1 and holders[-1].label != location.label:
+        message = f"{' and '.join(history.label for history in holders)} each have an entry {index}"
+        return Refusal(codes.AMBIGUOUS_SOURCE, message, name_a_cluster(location))
+    # A member's WAL may have an entry beyond the increments.
+    return (holders or begun or cluster)[-1]
+
+
+def _history_at(cluster: Cluster, time: float, location: Location) -> History | Refusal:
+    """Returns the history that has a restorable period with this time, or a refusal with the last state before it."""
+    step = advise("Set {} to a time in one of the listed periods.", terms.option("until"))
+    for history in cluster:
+        for period in periods_of(history):
+            if period.begins_at <= time <= period.ends_at:
+                return history
+            if period.ends_at < time:
+                source = Location(location.directory, history.label) if len(cluster) > 1 else location
+                step = advise(
+                    "For the last state before it, of {}, use {} with {}.",
+                    utc_text(int(period.ends_at)),
+                    terms.setting("src", source.text),
+                    terms.setting("until", str(period.last_index)),
+                )
+    return Refusal(codes.WAL_INCOMPLETE, f"no backup or increment in {location.directory} has {utc_text(time)}", step)
+
+
+def backups_for(history: History, until: str) -> list[Series]:
+    """Returns the backups from which a replay may reach the target, the latest first."""
+    backups = [series for series in history.continued() if series.backup]
+    time = target_time(until)
+    if until.isdigit():
+        backups = [series for series in backups if series.raft_index <= int(until)]
+    elif time is not None and _begins_period(history, time):
+        backups = [series for series in backups if series.taken_at == time]
+    elif time is not None:
+        backups = [series for series in backups if series.finished_at <= time]
+    # Unlike the times, the indexes of different hosts are always comparable.
+    return sorted(backups, key=lambda series: (series.raft_index, series.taken_at, bool(series.spans)), reverse=True)
+
+
+def _begins_period(history: History, time: float) -> bool:
+    """Returns whether the time is that in the name of a backup to which no increments lead."""
+    return any(period.begins_at == time for period in periods_of(history))
+
+
+def series_to_read(history: History, backup: Series, until: str) -> list[Series]:
+    """Returns the series that may continue or contradict a backup, without those that begin after the target."""
+    later = [
+        series
+        for series in history.series
+        if series.stem and (series.last_index >= backup.raft_index or series.ends_at >= backup.taken_at)
+    ]
+    time = target_time(until)
+    if until == END:
+        return later
+    if time is None:
+        return [series for series in later if series.raft_index <= int(until)]
+    # Only a later increment shows that nothing was written until that time.
+    limit = min((series.ends_at for series in later if series.ends_at > time), default=time)
+    return [series for series in later if series.taken_at <= limit]
+
+
+def settle(archive: ArchiveData, history: History, backup: Series, until: str) -> ArchiveData:
+    """Adds what the whole history shows to the description of the increments that continue a backup."""
+    archive = {**archive, "is_related": True}
+    known_index = last_saved_index(history)
+    if until == END and known_index > archive["last_index"] and not (archive["gap"] or archive["fork"]):
+        return {
+            **archive,
+            "gap": f"no increment with entry {archive['last_index'] + 1} fits",
+            "known_index": known_index,
+        }
+    time = target_time(until)
+    if time is None or _has_time(archive, time):
+        return archive
+    moment = _moment_by_backups(archive, history, backup, time)
+    if moment is None:
+        return archive
+    return {**archive, "moment": moment, "ends_at": max(archive["ends_at"], time)}
+
+
+def _moment_by_backups(archive: ArchiveData, history: History, backup: Series, time: float) -> MomentData | None:
+    """Returns the entry for a time that no increment covers, if a backup has that time or shows an idle cluster."""
+    if backup.taken_at == time:
+        return {"index": backup.raft_index, "next_index": backup.raft_index, "uncertain_since": time}
+    index = archive["last_index"]
+    revisions = {span.revision for series in history.series for span in series.spans if span.last == index}
+    if not archive["count"]:
+        revisions.add(backup.revision)
+    for series in history.series:
+        if series.is_after_gap and series.taken_at >= time >= archive["ends_at"] and series.revision in revisions - {0}:
+            # Leases and users may have changed, but no key has.
+            since = max(archive["ends_at"], backup.taken_at)
+            return {"index": index, "next_index": max(index, series.raft_index), "uncertain_since": since}
+    return None
+
+
+def _has_time(archive: ArchiveData, time: float) -> bool:
+    return archive["moment"] is not None and time <= archive["ends_at"]
+
+
+def is_final(archive: ArchiveData, until: str) -> bool:
+    """Returns whether no older backup could get closer to the target than the one that these increments continue."""
+    time = target_time(until)
+    if time is not None and archive["moment"] is None:
+        return False
+    if time is not None:
+        is_reached = _has_time(archive, time)
+    else:
+        is_reached = not archive["gap"] or (until != END and int(until) <= archive["last_index"])
+    # An older backup would have to cross the same gap, unless that is at this one's start or is a fork.
+    return is_reached or bool(archive["count"] and not archive["is_ambiguous"])
+
+
+def no_backup_refusal(history: History, until: str, location: Location) -> Refusal:
+    before = "" if until == END else f" from before {until}"
+    return Refusal(
+        codes.SNAPSHOT_MISSING,
+        f"{location.directory} has no backup of the cluster {history.label}{before}",
+        advise("Download its backups too, or set {} to a time in one of the listed periods.", terms.option("until")),
+    )
+
+
+def reason_text(history: History, backup: Series, until: str, archive: ArchiveData) -> str:
+    """Returns the sentences that say which backup and increments are restored, and why."""
+    if until == END:
+        which = "the latest usable one"
+    elif backup.taken_at == target_time(until):
+        which = f"the one that was begun at {until}, and may have the writes of the next seconds too,"
+    else:
+        which = f"the latest usable one before {'entry ' if until.isdigit() else ''}{until}"
+    text = f"The backup {backup.backup} is {which} of the cluster {history.label}."
+    if archive["directories"]:
+        text += f" Increments from {', '.join(archive['directories'])} continue it."
+    return text

@@ -1,0 +1,209 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Selects and verifies the backup and the increments for a restore target, in a downloaded directory."""
+
+from __future__ import annotations
+
+import functools
+import os
+import tempfile
+import typing as t
+
+from ..._core.archive import choice
+from ..._core.archive.histories import Cluster, History, Series, clusters_of, histories_of
+from ..._core.archive.increments import time_in_name
+from ..._core.archive.listing import Location
+from ..._core.archive.neighbors import Further, Reach, find_further
+from ..._core.archive.selection import Wanted
+from ..._core.backup.point_in_time import END
+from ..._core.backup.snapshots import Snapshot
+from ..._core.records.snapshots import ArchiveData
+from ..._core.refusals import refusal as codes
+from ..._core.refusals.advice import advise, in_order
+from ..._core.refusals.refusal import Refusal
+from ..._core.refusals.terms import option
+from ..._core.state.model import hex_id
+from ..._core.state.times import utc_text
+from ..backup.age import is_encrypted
+from ..backup.encrypted import Identity, decrypt_into
+from ..backup.snapshot_input import refusals_naming
+from ..backup.verification import read_snapshot
+from ..cluster.exceptions import Refused
+from ..host.atomic import remove_tree
+from .bucket_files import BucketFiles
+from .collect import Request, collect_among
+from .descent import has_data_of
+from .survey import DAMAGE, Survey
+
+# Each reads a backup and up to a day's increments.
+_MAX_ATTEMPTS = 6
+_SHOWN_FILES = 5
+
+
+class Selected(t.NamedTuple):
+    """The backup at `path`, as a verified plain `snapshot`, and the file `bundle` with the increments that continue it.
+
+    `reason` says why they were selected. `last_revision` is the highest that the cluster is known to have had.
+    """
+
+    path: str
+    snapshot: Snapshot
+    raft_index: int
+    bundle: str
+    archive: ArchiveData
+    reason: str
+    last_revision: int = 0
+
+
+class Bucket:
+    """The `clusters` in a downloaded directory. The caller deletes the private directory `work`.
+
+    The constructor refuses a directory without any readable backup or increment. Methods raise Refused and OSError.
+    """
+
+    def __init__(self, location: Location, identity: Identity, work: str) -> None:
+        self.location = location
+        self._survey = Survey(BucketFiles().add_tree(location.directory), identity, work)
+        self._skipped: list[str] = []
+        self.clusters = _clusters_in(self._survey)
+        if not self.clusters:
+            raise Refused(self._empty_refusal())
+
+    @property
+    def warnings(self) -> list[str]:
+        """A warning for each kind of file that is not used, and for each backup that was tried in vain."""
+        survey = self._survey
+        damaged = list(dict.fromkeys(survey.damaged))
+        warnings = [f"A damaged file is left out: {message}." for message in damaged[:_SHOWN_FILES]]
+        if len(damaged) > _SHOWN_FILES:
+            warnings.append(f"{len(damaged) - _SHOWN_FILES} more damaged files are left out.")
+        unread = self._unread(since=0)
+        if unread:
+            warnings.append(f"Files that cannot be read are left out ({len(unread)}): {unread[0].message}.")
+        unknown = survey.files.unknown
+        if unknown:
+            warnings.append(f"Files that are not named like backups are left out ({len(unknown)}): {min(unknown)}.")
+        return [*warnings, *self._skipped]
+
+    def select(self, until: str, reads_all: bool = False, stops_at_target: bool = True) -> Selected:
+        """Returns the latest intact backup from which the increments reach the target, or else get closest to it.
+
+        With `reads_all`, the increments of all later backups are read too. See Request for `stops_at_target`.
+        """
+        cluster = self._choose_cluster()
+        history = choice.choose_history(cluster, until, self.location)
+        if isinstance(history, Refusal):
+            raise Refused(history)
+        refusal = choice.no_backup_refusal(history, until, self.location)
+        attempts: list[Selected] = []
+        for backup in choice.backups_for(history, until):
+            try:
+                attempts.append(self._attempt(history, backup, until, reads_all, stops_at_target))
+            except Refused as refused:
+                if refused.refusal.code not in DAMAGE:
+                    raise
+                self._survey.damaged.append(refused.refusal.message)
+                refusal = refused.refusal
+                continue
+            if choice.is_final(attempts[-1].archive, until) or len(attempts) == _MAX_ATTEMPTS:
+                break
+        if not attempts:
+            raise Refused(refusal)
+        return self._keep_best(attempts, until)._replace(last_revision=max(part.last_revision for part in cluster))
+
+    def _choose_cluster(self) -> Cluster:
+        """Returns the cluster to restore. Unless the user has named it, no unread file may be of a later one."""
+        cluster = choice.choose_cluster(self.clusters, self.location)
+        if isinstance(cluster, Refusal):
+            raise Refused(cluster)
+        unread = self._unread(since=cluster[-1].begins_at)
+        if unread and not self.location.label:
+            message = f"{unread[0].message}, and it may have later writes than the other files"
+            steps = in_order(
+                unread[0].next_step, "If it is of another cluster: " + choice.name_a_cluster(self.location)
+            )
+            raise Refused(unread[0]._replace(message=message, next_step=steps))
+        return cluster
+
+    def _unread(self, since: float) -> list[Refusal]:
+        """Returns why directories, and files from this time on, cannot be read."""
+        files = [unread.refusal for unread in self._survey.unread if not 0 < unread.taken_at < since]
+        return [*self._survey.files.unreadable, *files]
+
+    def _attempt(self, history: History, backup: Series, until: str, reads_all: bool, stops: bool) -> Selected:
+        """Verifies one backup, and bundles the increments that continue it in a new directory."""
+        survey = self._survey
+        directory = tempfile.mkdtemp(dir=survey.work)
+        try:
+            snapshot = _verify_backup(backup, history.cluster_id, directory, survey.identity)
+        except Refused:
+            remove_tree(directory)
+            raise
+        member_ids = [hex_id(member.member_id) for member in snapshot.members or ()]
+        stems = [series.stem for series in choice.series_to_read(history, backup, END if reads_all else until)]
+        # Damaged increments are evidence of later writes too.
+        stems += [
+            stem
+            for stem in survey.unidentified
+            if stem.rpartition(".")[2] in {*history.member_ids, *member_ids}
+            and time_in_name(os.path.basename(stem)) >= history.begins_at
+        ]
+        wanted = Wanted(os.path.basename(backup.backup), member_ids, history.cluster_id, backup.taken_at)
+        request = Request(snapshot.path, self.location.directory, wanted, until, stops)
+        bundle = os.path.join(directory, "increments.tar")
+        found = survey.increments(dict.fromkeys(stems))
+        archive = choice.settle(collect_among(found, request, bundle), history, backup, until)
+        survey.damaged += found.problems.values()
+        reason = choice.reason_text(history, backup, until, archive)
+        return Selected(backup.backup, snapshot, backup.raft_index, bundle, archive, reason)
+
+    def _keep_best(self, attempts: t.Sequence[Selected], until: str) -> Selected:
+        """Returns the attempt that gets closest to the target, and deletes the files of the others."""
+        best = attempts[-1]
+        if not choice.is_final(best.archive, until):
+            best = attempts[0]
+        elif best.archive["gap"] and until == END:
+            best = max(
+                attempts, key=lambda attempt: (not attempt.archive["is_ambiguous"], attempt.archive["last_index"])
+            )
+        for attempt in attempts[: attempts.index(best)]:
+            cause = attempt.archive["gap"] or "no increment shows that it precedes the target"
+            self._skipped.append(f"The later backup {attempt.path} is not used: {cause}.")
+        for attempt in attempts:
+            if attempt is not best:
+                remove_tree(os.path.dirname(attempt.bundle))
+        return best
+
+    def _empty_refusal(self) -> Refusal:
+        """Returns the refusal for a directory in which nothing can be read."""
+        unread = self._unread(since=0)
+        if unread:
+            return unread[0]
+        return Refusal(
+            codes.SNAPSHOT_MISSING,
+            " ".join([f"{self.location.directory} has no usable backup.", *self.warnings]).rstrip("."),
+            advise(
+                "Download the bucket again. To use a snapshot with another name, set {} to its file.", option("src")
+            ),
+        )
+
+
+def _verify_backup(backup: Series, cluster_id: str, directory: str, identity: Identity) -> Snapshot:
+    """Verifies a backup, which it decrypts into `directory` if needed. Adds what its missing record would say."""
+    path = backup.backup
+    plain = decrypt_into(path, directory, identity) if is_encrypted(path) else path
+    with refusals_naming(plain, path):
+        snapshot = read_snapshot(plain)
+    return snapshot._replace(cluster_id=snapshot.cluster_id or cluster_id or None, taken_at=utc_text(backup.taken_at))
+
+
+def _clusters_in(survey: Survey) -> list[Cluster]:
+    return clusters_of(histories_of(survey.series), functools.partial(has_data_of, survey))
+
+
+def further_than(reach: Reach, identity: Identity, work: str) -> Further | None:
+    """Returns where the files around a backup have later writes than its replay, if they have. Raises OSError."""
+    files = BucketFiles().add_neighbors(reach.path)
+    survey = Survey(files, identity, work, since=time_in_name(os.path.basename(reach.path)))
+    return find_further(_clusters_in(survey), reach)

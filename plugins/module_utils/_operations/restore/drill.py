@@ -1,0 +1,141 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Replays a selected backup and its increments on this machine, and saves the result as an ordinary snapshot."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+import time
+import typing as t
+
+from ..._core.archive import drill
+from ..._core.archive.target import gap_refusal, resolve_restore_target
+from ..._core.backup.point_in_time import END, entry_not_committed
+from ..._core.backup.restore_checks import check_snapshot_version
+from ..._core.backup.snapshot_refusals import unusable_path
+from ..._core.backup.snapshots import Snapshot
+from ..._core.records.snapshots import ArchiveData, ReplayOrigin
+from ..._core.refusals.refusal import Refusal
+from ..._core.state.times import unix_time, utc_text
+from ..._core.state.versions import minor_of
+from ..archive.bucket import Selected
+from ..archive.bundle import increments_in
+from ..backup.backups import staged_replacement
+from ..backup.snapshot_records import read_record, write_record
+from ..backup.staging import copy_privately
+from ..backup.verification import read_snapshot
+from ..cluster.exceptions import Refused
+from ..data.member_data import stored_key_count
+from ..host.programs import binary_version, search_path
+from .point_in_time import Request, replay_backup
+from .rehearsal import rehearse
+from .replay_source import Archived, Source
+
+_VERSION_SECONDS = 60
+
+
+class Binary(t.NamedTuple):
+    path: str
+    version: str
+
+
+class Drilled(t.NamedTuple):
+    """The result of a replay: a temporary snapshot, its description, and warnings."""
+
+    snapshot: Snapshot
+    data: drill.DrillData
+    warnings: list[str]
+
+
+def find_binary(program: str) -> Binary:
+    """Returns the etcd binary with this name or path. Raises Refused."""
+    if sys.platform != "linux":
+        raise Refused(drill.unusable_binary(program, "a temporary etcd needs Linux"))
+    path = shutil.which(program, path=search_path())
+    if path is None:
+        raise Refused(drill.unusable_binary(program, "it does not exist, or is not executable"))
+    version = binary_version(_run, path)
+    if not version:
+        raise Refused(drill.unusable_binary(program, "it prints no etcd version"))
+    return Binary(os.path.abspath(path), version)
+
+
+def _run(command: list[str]) -> tuple[int, str, str]:
+    try:
+        done = subprocess.run(command, capture_output=True, errors="replace", timeout=_VERSION_SECONDS, check=False)
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return 1, "", str(error)
+    return done.returncode, done.stdout, done.stderr
+
+
+def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Sequence[str]) -> Drilled:
+    """Replays and verifies the increments up to the target, and starts etcd on the result, beside the bundle.
+
+    Raises Refused, EtcdError and OSError.
+    """
+    backup = selected.snapshot
+    archive = selected.archive
+    last_index = _last_index(until, archive)
+    refusal = check_snapshot_version(selected.path, backup.storage_version or backup.cluster_version, binary.version)
+    if refusal:
+        raise Refused(refusal)
+    directory = os.path.dirname(selected.bundle)
+    path = os.path.join(directory, "replayed.db")
+    copy_privately(backup.path, path, may_link=backup.path != selected.path)
+    archived = Archived(selected.bundle, archive["last_index"], archive["last_digest"]) if archive["count"] else None
+    replayed = replay_backup(path, Request(Source(None, archived), last_index, binary.path, accept=accept))
+    snapshot = read_snapshot(path)._replace(cluster_id=backup.cluster_id, taken_at=backup.taken_at)
+    rehearse(snapshot, binary.path, directory)
+    headers = [increment.header for increment in increments_in(selected.bundle)] if archived else []
+    used = [header for header in headers if header.first <= last_index]
+    ends_at = int(max([unix_time(backup.taken_at or ""), *(header.not_after for header in used)]))
+    data: drill.DrillData = {
+        "backup": selected.path,
+        "cluster_id": backup.cluster_id,
+        "increments": len({header.last for header in used}),
+        "last_index": last_index,
+        "verified_index": replayed.verified_index,
+        "revision": snapshot.revision,
+        "key_count": stored_key_count(path),
+        "ends_at": utc_text(ends_at),
+        "age": int(time.time() - ends_at),
+    }
+    warnings = replayed.warnings
+    if backup.cluster_version and minor_of(backup.cluster_version) != minor_of(binary.version):
+        warnings.append(
+            f"etcd {binary.version} has replayed the data of a cluster with version {backup.cluster_version}."
+        )
+    return Drilled(snapshot, data, warnings)
+
+
+def _last_index(until: str, archive: ArchiveData) -> int:
+    """Returns the entry that a target selects. Raises Refused unless the increments reach it."""
+    target = resolve_restore_target(until, archive)
+    if isinstance(target, Refusal):
+        raise Refused(target)
+    index = archive["known_index"] if target == END else int(target)
+    if index <= archive["last_index"]:
+        return index
+    if archive["gap"]:
+        raise Refused(gap_refusal(archive, archive["last_index"]))
+    raise Refused(entry_not_committed(index, archive["last_index"]))
+
+
+def require_output(path: str) -> None:
+    """Refuses a path unless it is free, or has the result of an earlier replay. Raises Refused."""
+    if not os.access(os.path.dirname(path), os.W_OK):
+        raise Refused(unusable_path(path, "its directory does not exist, or is not writable"))
+    record = read_record(path)
+    if os.path.lexists(path) and not (record and record.replay):
+        raise Refused(drill.occupied_output(path))
+
+
+def save_output(snapshot: Snapshot, path: str, origin: ReplayOrigin) -> None:
+    """Replaces the file at `path` with a temporary snapshot, and writes its record. Raises Refused."""
+    with staged_replacement(path) as candidate:
+        copy_privately(snapshot.path, candidate, may_link=True)
+        write_record(snapshot._replace(path=path), replay=origin)
