@@ -62,7 +62,7 @@ class ActionModule(Action):
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         """Takes a backup into the controller's directory `dest`, or rehearses a restore of the backup `src`."""
-        if any(self._task.args.get(name) is not None for name in _drill.OWN_OPTIONS):
+        if _drill.is_drill(self._task.args):
             return self._run_drill()
         directory = os.path.expanduser(str(self._task.args.get("dest") or "").strip())
         if not os.path.isabs(directory):
@@ -177,6 +177,8 @@ class ActionModule(Action):
 def _parse_arguments(task_args: Result) -> Result:
     """Returns the task's arguments, with those that the controller uses in canonical form. Raises InvalidOption."""
     arguments = parse_options(CONTROLLER_OPTIONS, task_args, Display().warning)
+    if arguments.get("src") and not arguments.get("rehearse_with"):
+        raise InvalidOption("src needs rehearse_with for a backup, or replay_with for a directory")
     for name, minimum in (("offsite_timeout", 0), ("max_size", 1)):
         if arguments.get(name, minimum) < minimum:
             raise InvalidOption(f"{name} is {arguments[name]:g}: it must be a number of at least {minimum}")

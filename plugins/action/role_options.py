@@ -145,7 +145,7 @@ class ActionModule(Action):
             ),
             "adopted": adopted,
             "sources": self._variables.sources_of(self._task, self._task_vars, adopted)._asdict(),
-            "command_line": self._variables.command_line(parsed.values, is_whole=False),
+            "command_line": self._variables.command_line(parsed.values),
             "whole_command_line": self._variables.command_line(parsed.values, is_whole=True),
         }
         controller = self._describe_controller(parsed)

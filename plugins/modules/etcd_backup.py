@@ -63,8 +63,8 @@ options:
     type: path
   src:
     description:
-      - Path to an existing backup on the controller, which may be a gzip, zip or tar file. Requires O(rehearse_with).
-      - The module copies it to the host and rehearses a restore. No backup is taken, removed or copied off-site.
+      - Path to an existing backup on the controller, which may be a gzip, zip or tar file.
+      - With O(rehearse_with), the module copies it to the host and rehearses a restore. No backup is taken, removed or copied off-site.
       - O(max_size) and O(skip_hash_check) apply to this file.
       - With O(replay_with), it is a directory with the backups and increments of any hosts. If that has several
         clusters, append C(@) and one of the listed cluster IDs.
@@ -367,7 +367,7 @@ def main() -> None:
             **CONNECTION,
         },
         required_together=[*CONNECTION_TOGETHER, ["data_dir", "program"]],
-        required_by={"src": "rehearse_with"},
+        required_one_of=[["dest", "replay_with"]],
         mutually_exclusive=[["src", "data_dir"]],
         supports_check_mode=True,
     )

@@ -33,8 +33,7 @@ from . import _plaintext
 from ._action import Action, Result, show
 from ._progress import progress
 
-# Any of these makes a task a drill.
-OWN_OPTIONS = ("replay_with", "until", "max_age", "output")
+_OWN_OPTIONS = ("replay_with", "until", "max_age", "output")
 _OPTIONS: t.Mapping[str, t.Any] = {
     "src": {"type": "path", "required": True},
     "replay_with": {"type": "str", "required": True, "context": {"form": "command"}},
@@ -45,6 +44,12 @@ _OPTIONS: t.Mapping[str, t.Any] = {
     **ACCEPT,
 }
 _WITHOUT_CLUSTER: Result = {"damaged_members": [], "removed": [], "seconds": None, "bytes_per_second": None}
+
+
+def is_drill(task_args: Result) -> bool:
+    """Returns whether a task has an option that only a drill takes, or a source without a backup directory."""
+    has_own_option = any(task_args.get(name) is not None for name in _OWN_OPTIONS)
+    return has_own_option or bool(task_args.get("src") and not {"dest", "rehearse_with"} & task_args.keys())
 
 
 def run_drill(action: Action, task_args: Result, check_mode: bool) -> Result:

@@ -131,7 +131,7 @@ class RoleVariables:
             adoptable=[name for name in sources.RECORDED if name in values and values[name] != defaults.get(name)],
         )
 
-    def command_line(self, values: t.Mapping[str, t.Any], is_whole: bool) -> CommandLine:
+    def command_line(self, values: t.Mapping[str, t.Any], is_whole: bool = False) -> CommandLine:
         """Returns the arguments of this run's command line that a suggested command must repeat."""
         in_files: dict[str, t.Any] = {}
         for _path, variables in _load_extra_files(self._loader):

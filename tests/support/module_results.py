@@ -27,6 +27,7 @@ ARCHIVE = {
     "sha256": "b" * 64,
     "is_related": True,
     "count": 2,
+    "directories": ["/download"],
     "last_index": 15,
     "last_digest": "d15",
     "begins_at": 1000,

@@ -32,6 +32,7 @@ NOT_ON_FOREIGN = """
     untrusted_certificate ca_lost would_lock_out_clients v2_requests_in_log
     members_not_stored member_marked_removed raft_files_unread preflight_failed rollback_failed rollback_unsafe
     uninstall_unconfirmed cluster_name_mismatch ca_stale root_password_lost client_failed variables_not_loaded
+    data_too_old
 """
 # These can occur there, but only a module or a managed cluster tests their advice.
 NOT_TESTED_ON_FOREIGN = """
@@ -44,6 +45,7 @@ NOT_TESTED_ON_FOREIGN = """
     encryption_failed identity_unusable wal_incomplete wal_mismatch entry_not_committed
     already_restored quota_exceeded keys_differ no_keys_selected other_cluster_backup
     would_be_garbage_collected deletion_in_progress misspelled_variable replay_differs
+    ambiguous_source later_writes_exist offsite_unusable
 """
 
 

@@ -27,7 +27,7 @@ class Restored(t.NamedTuple):
 
     @property
     def advised_index(self):
-        (index,) = re.findall(r"etcd_cluster_restore_until=(\d+)", self.run["refusal"]["next_step"])
+        (index,) = re.findall(r"until: (\d+)", self.run["refusal"]["next_step"])
         return int(index)
 
 

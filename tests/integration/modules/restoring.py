@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import hashlib
+import json
 import os
 import subprocess
 from pathlib import Path
@@ -37,6 +38,20 @@ def etcdctl_as_root(cluster, password, *arguments):
     """For a password that the test bed does not know."""
     login = ["--endpoints", cluster.members[0].client_url, "--user", "root", "--password", password]
     return subprocess.check_output([releases.find(cluster.version).etcdctl, *login, *arguments], text=True)
+
+
+def keys_served_from(data_dir, version, prefix, user=""):
+    """Starts plain etcd on a data directory, on Unix sockets only, and returns the keys below a prefix."""
+    release = releases.find(version)
+    urls = ["--listen-client-urls=unix://client:0", "--advertise-client-urls=unix://client:0"]
+    command = [release.etcd, f"--data-dir={data_dir}", "--listen-peer-urls=unix://peer:0", *urls]
+    query = [release.etcdctl, "--endpoints=unix://client:0", "--dial-timeout=60s", "--command-timeout=60s"]
+    query += [f"--user={user}", "--write-out=json", "get", "--prefix", prefix]
+    with subprocess.Popen(command, cwd=data_dir, stderr=subprocess.DEVNULL) as etcd:
+        try:
+            return json.loads(subprocess.check_output(query, cwd=data_dir))["kvs"]
+        finally:
+            etcd.kill()
 
 
 def restored(

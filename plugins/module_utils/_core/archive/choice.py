@@ -177,8 +177,10 @@ def reason_text(history: History, backup: Series, until: str, archive: ArchiveDa
         which = "the latest usable one"
     elif backup.taken_at == target_time(until):
         which = f"the one that was begun at {until}, and may have the writes of the next seconds too,"
+    elif until.isdigit():
+        which = f"the latest usable one before entry {until}"
     else:
-        which = f"the latest usable one before {'entry ' if until.isdigit() else ''}{until}"
+        which = f"the latest usable one before {until}"
     text = f"The backup {backup.backup} is {which} of the cluster {history.label}."
     if archive["directories"]:
         text += f" Increments from {', '.join(archive['directories'])} continue it."

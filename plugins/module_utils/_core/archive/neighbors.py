@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import posixpath
+import itertools
 import typing as t
 
 from ..refusals import refusal as codes
@@ -47,9 +47,14 @@ def find_further(clusters: t.Sequence[Cluster], reach: Reach) -> Further | None:
     last = history if reach.uses_wal else cluster[-1]
     if last is history and _last_written_index(history) <= reach.last_index:
         return None
-    directory = posixpath.commonpath([series.directory for series in (*history.series, *last.series)])
+    directory = _common_directory(series.directory for series in (*history.series, *last.series))
     needs_label = len(clusters) > 1 or last is not cluster[-1]
     return Further(Location(directory, last.label if needs_label else ""), last.ends_at)
+
+
+def _common_directory(directories: t.Iterable[str]) -> str:
+    levels = zip(*(directory.split("/") for directory in directories))
+    return "/".join(names[0] for names in itertools.takewhile(lambda names: len(set(names)) == 1, levels)) or "/"
 
 
 def _last_written_index(history: History) -> int:
@@ -58,7 +63,7 @@ def _last_written_index(history: History) -> int:
 
 def with_other_directories(gap: Refusal, further: Further, reach: Reach) -> Refusal:
     """Returns the refusal for a gap in a backup's increments, with the advice to try other hosts' files first."""
-    if further.location.directory == posixpath.dirname(reach.path):
+    if further.location.directory == reach.path.rpartition("/")[0]:
         return gap
     first = advise("Use the files of all hosts, with {}.", terms.setting("src", further.location.text))
     return gap._replace(next_step=in_order(first, gap.next_step))

@@ -77,8 +77,11 @@ def repeat_for_restore(
         elif name == RECIPIENTS and not values.get(name):
             # A literal [] would be the consent to a plain backup.
             continue
-        elif (is_whole or variable.use & _NEEDED_USES) and variable.name not in _NOT_REPEATED and name in values:
+        elif variable.use & _NEEDED_USES and variable.name not in _NOT_REPEATED and name in values:
             arguments += extra_variable(variable.name, values[name])
+        elif is_whole and not variable.use & _NEEDED_USES:
+            # A whole restore also deploys, and those variables may have a secret within them.
+            omitted.append(name)
     return {"arguments": arguments, "omitted": omitted}
 
 

@@ -141,7 +141,8 @@ class Bucket:
             remove_tree(directory)
             raise
         member_ids = [hex_id(member.member_id) for member in snapshot.members or ()]
-        stems = [series.stem for series in choice.series_to_read(history, backup, END if reads_all else until)]
+        read_until = END if reads_all else until
+        stems = [series.stem for series in choice.series_to_read(history, backup, read_until)]
         # Damaged increments are evidence of later writes too.
         stems += [
             stem

@@ -81,6 +81,7 @@ def from_archive(release, folder):
     path = folder / "release.tar"
     with tarfile.open(path, "w", dereference=True) as archive:
         archive.add(releases.find(release).etcd, "release/etcd")
+        archive.add(releases.find(release).etcdctl, "release/etcdctl")
     checksum = f"sha256:{hashlib.sha256(path.read_bytes()).hexdigest()}"
     return {"install_from": "archive", "archive": str(path), "archive_checksum": checksum, "program_dir": "/opt/etcd"}
 

@@ -154,7 +154,7 @@ def _command_for_end(run: Run, source: str) -> str:
         arguments += extra_variable("restore_keys", run.options["restore_keys"])
     command = shlex.join([*arguments, *extra_variable("restore_from", source), *extra_variable("restore_until", END)])
     if repeated["omitted"]:
-        return f"{command}\n    # Add these arguments, which may hold secrets: {', '.join(repeated['omitted'])}"
+        return f"{command}\n    # Add these arguments of this run, which may hold secrets: {', '.join(repeated['omitted'])}"
     return command
 
 

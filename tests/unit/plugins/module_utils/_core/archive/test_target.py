@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.target import archive_sentences, gap_refusal
 
 from tests.support.module_results import ARCHIVE
+from tests.support.next_steps import playbook_step
 
 
 @pytest.mark.parametrize("is_ambiguous", [False, True])
@@ -16,8 +17,8 @@ def test_refusal_advises_an_entry_and_a_backup_unless_they_may_be_abandoned(is_a
     refusal = gap_refusal(archive, 15)
 
     assert (refusal.code, "the cause" in refusal.message) == ("wal_incomplete", True)
-    assert ["tuesday" in refusal.next_step, "until=15" in refusal.next_step] == [not is_ambiguous] * 2
+    assert [words in playbook_step(refusal) for words in ("tuesday", "until=15")] == [not is_ambiguous] * 2
 
 
 def test_plan_names_the_abandoned_history():
-    assert any("both histories" in line for line in archive_sentences("end", {**ARCHIVE, "fork": "both histories"}))
+    assert any("both histories" in line for line in archive_sentences("end", {**ARCHIVE, "fork": "both histories"}, ""))

@@ -112,6 +112,7 @@ UNDOCUMENTED = [
 BUILT = {
     snapshots.ContentsData,
     snapshots.FoundFile,
+    snapshots.SelectionData,
     snapshots.HostFile,
     snapshots.ListedBackup,
     snapshots.ListedMember,

@@ -203,6 +203,7 @@ def _host(number, entry_point, check_mode, overrides):
         "requests_plaintext": False,
         "sources": Sources({}, {}, [], ["hosts.yml"], [])._asdict(),
         "command_line": {"arguments": ["-i", "hosts.yml", "quorum.etcd.restore"], "omitted": []},
+        "whole_command_line": {"arguments": ["-i", "hosts.yml", "whole.yml"], "omitted": []},
         "is_deployed": True,
         "other_data": [],
         "addressing": describe_addressing({}, entry_point, HostNetwork(None), "", ""),

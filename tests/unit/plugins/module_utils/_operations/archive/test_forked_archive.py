@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.target i
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 
+from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._operations.archive.scripted_host import ScriptedHost
 
 
@@ -43,7 +44,7 @@ def assert_refused(host, backup, last_index):
     archive = host.collect(backup)
     assert (archive["is_ambiguous"], archive["last_index"], archive["later_backup"]) == (True, last_index, "")
     assert archive["known_index"] > last_index
-    assert not any(map(str.isdigit, gap_refusal(archive, last_index).next_step))
+    assert not any(map(str.isdigit, playbook_step(gap_refusal(archive, last_index))))
     return archive["gap"]
 
 

@@ -31,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import compared_replay, point_in_time
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.replay_source import Archived, Source
 
+from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
 from tests.unit.plugins.module_utils._formats.log_bytes import HEADER
 from tests.unit.plugins.module_utils._module.host_tasks import limit_disk_space
@@ -97,7 +98,9 @@ def replay(tmp_path, monkeypatch):
                 path, point_in_time.Request(source, until, "etcd", **{"only_keys": True, **request})
             )
         except Refused as refused:
-            return refused.refusal.code, [int(index) for index in re.findall(r"until=(\d+)", refused.refusal.next_step)]
+            return refused.refusal.code, [
+                int(index) for index in re.findall(r"until=(\d+)", playbook_step(refused.refusal))
+            ]
         assert raft_index_of(path) == until
         return "warned" if result.warnings else "ok", [result.verified_index]
 

@@ -48,7 +48,13 @@ def test_schedule_and_recipients_are_checked_on_the_host():
         "state": "checked",
         "host": "h2",
         "recipients": ["age1first", "age1second"],
+        "offsite": {"files": ["upload"], "user": "h2-user", "group": "kv", "config_dir": "/etc/quorum-etcd/kv-h2"},
     }
+
+
+def test_accepted_offsite_command_is_not_checked():
+    options = {"backup_schedule": "daily", "backup_host_offsite_command": ["upload"], "accept": ["offsite_unusable"]}
+    assert record("jobs.install", foreign("backup", options).context("h2")).all("member_backups") == []
 
 
 def test_failed_job_is_looked_up_in_its_own_journal():

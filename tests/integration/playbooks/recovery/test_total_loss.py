@@ -1,0 +1,171 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Follows docs/guides/total-loss.md word for word, through two losses of all hosts and of the controller's files."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import time
+
+import pytest
+
+from etcd_testbed import releases
+from tests.integration.modules.restoring import keys_served_from
+from tests.integration.playbooks.recovery import minio
+from tests.integration.playbooks.recovery.test_wal_archive import from_archive
+from tests.support.ansible_playbook import ROOT
+from tests.support.next_steps import arguments_in, step_of
+from tests.support.printed_commands import run_in_shell
+from tests.support.site import Site, hosts_with_systemd
+from tests.support.tested_releases import ETCD_3_6
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(2400)]
+
+PAGE = (ROOT / "docs/guides/total-loss.md").read_text()
+NAMES = ("n1", "n2", "n3")
+GENERATIONS = ("old", "new", "newer")
+# What the page says to keep. The CA directory is lost on purpose.
+KEPT = ("identity.txt", "recipients.txt", "rclone.conf", "offsite.yml", "group_vars")
+ETCDCTL = "cd /etc/etcd/pki; /opt/etcd/etcdctl --cacert ca.crt --cert client.crt --key client.key"
+
+
+def blocks(heading, language="sh"):
+    section = re.search(rf"^#+ {heading}\n(.*?)(?=^#+ [A-Z]|\Z)", PAGE, re.MULTILINE | re.DOTALL)[1]
+    return re.findall(rf"```{language}\n(.*?)```", section, re.DOTALL)
+
+
+class Operator(Site):
+    """A controller with its own directory, and one generation of hosts."""
+
+    def __init__(self, folder, hosts, generation, **variables):
+        (folder / generation).mkdir()
+        super().__init__(folder / generation, {name: hosts[f"{generation}-{name}"] for name in NAMES}, **variables)
+        self.inventory = self.folder / "inventory.yml"
+        # This machine's own settings for S3 and proxies must not apply to the test host.
+        self.environment = {"AWS_CA_BUNDLE": "", "NO_PROXY": "*", "no_proxy": "*"}
+        self.write_inventory()
+
+    def type(self, commands, succeeds=True):
+        programs = releases.find(ETCD_3_6).etcd.parent
+        return run_in_shell(self, f"set -e; cd {self.folder}; PATH={programs}:$PATH\n{commands}", succeeds)
+
+    def follow(self, heading, succeeds=True):
+        return "".join(self.type(commands, succeeds) for commands in blocks(heading))
+
+    def etcdctl(self, arguments):
+        login = f"--endpoints https://127.0.0.1:2379 --user root:{self.variables['root_password']}"
+        return self.shell("n2", f"{ETCDCTL} {login} {arguments}")
+
+    def write(self, prefix, uploaders):
+        for number in range(5):
+            self.etcdctl(f"put /orders/{prefix}{number} {prefix}")
+        self.on_all("systemctl start etcd-archive; systemctl start etcd-archive", uploaders)
+
+    def orders(self):
+        return json.loads(self.etcdctl("get --prefix /orders/ --write-out json"))["kvs"]
+
+    def lose_everything(self, successor):
+        for container in self.containers.values():
+            container.remove(force=True)
+        for name in KEPT:
+            shutil.move(self.folder / name, successor.folder)
+        (self.folder / "terminal.log").rename(self.folder.with_suffix(".log"))
+        shutil.rmtree(self.folder)
+
+
+def set_up(operator, url):
+    create_key, deploy = blocks("Before a loss")
+    operator.type(create_key)
+    (configuration,) = blocks("Before a loss", "ini")
+    values = {"https://s3.example.com": url, "ACCESS_KEY": minio.ACCESS_KEY, "SECRET_KEY": minio.SECRET_KEY}
+    for example, value in values.items():
+        configuration = configuration.replace(example, value)
+    variables, play = blocks("Before a loss", "yaml")
+    (operator.folder / "group_vars").mkdir()
+    for name, text in {"rclone.conf": configuration, "group_vars/etcd.yml": variables, "offsite.yml": play}.items():
+        (operator.folder / name).write_text(text)
+    operator.type(deploy)
+
+
+def lose_one_host_early(operator):
+    """The host with the latest backup dies, and the root password changes after all backups."""
+    operator.write("first", NAMES)
+    operator.shell("n1", "systemctl start etcd-backup")
+    operator.write("second", NAMES)
+    operator.containers["n1"].kill()
+    operator.write("third", ["n2", "n3"])
+    operator.etcdctl("user passwd root --interactive=false <<END\nsecond-secret\nEND")
+    operator.variables["root_password"] = "second-secret"
+    # The job cannot log in anymore, and saves what the WAL records as committed.
+    operator.etcdctl("put /last write")
+    operator.shell("n3", "systemctl start etcd-archive; systemctl start etcd-archive")
+
+
+def try_before_restoring(operator):
+    """Nothing here may change a host."""
+    download = operator.folder / "download"
+    options = {"backup_identity": str(operator.folder / "identity.txt"), "restore_until": "end"}
+    operator.shell("n3", "chmod 600 /etc/etcd/rclone.conf")
+    unprepared = operator.failure("restore", restore_from=str(download), **options)
+    assert unprepared["refusal"]["code"] == "offsite_unusable"
+    operator.type(blocks("Download")[0])
+
+    one_file = operator.failure("restore", restore_from=str(max(download.glob("n1/*.db.age"))), **options)
+    assert one_file["refusal"]["code"] == "later_writes_exist"
+    operator.play("restore", "--check", *arguments_in(step_of(one_file)), **options)
+    wrong = operator.failure("restore", "--check", restore_from=str(download), root_password="first-secret", **options)
+    assert wrong["refusal"]["code"] == "root_password_unknown"
+    assert set(operator.on_all("ls -d /opt/etcd /var/lib/etcd 2> /dev/null; true").values()) == {""}
+
+
+def expire_the_first_cluster(operator, lost_at):
+    """The page's limits are in days, so they are shortened to the time since the first loss."""
+    operator.follow("Expiry")
+    age = f"{int(time.time() - lost_at)}s"
+    for commands in (*blocks("Drill"), *blocks("Expiry")):
+        operator.type(re.sub(r"-age \d+d", f"-age {age}", commands))
+    operator.type("rm -r download; " + blocks("Download")[0].splitlines()[1])
+    oldest = min(path.stat().st_mtime for path in operator.folder.glob("download/*/*"))
+    assert oldest > lost_at - 1
+
+
+@pytest.mark.follows("offsite_unusable", "later_writes_exist")
+def test_two_losses_are_restored_from_one_bucket(tmp_path):
+    names = ["storage", *(f"{generation}-{name}" for generation in GENERATIONS for name in NAMES)]
+    variables = {**from_archive(ETCD_3_6, tmp_path), "settings": {"bcrypt-cost": 4}}
+    with hosts_with_systemd(tmp_path, *names) as hosts:
+        url = minio.serve(Site(tmp_path, {"storage": hosts["storage"]}), "storage", "etcd-backups")
+        old = Operator(tmp_path, hosts, "old", root_password="first-secret", **variables)
+        new, newer = (
+            Operator(tmp_path, hosts, name, root_password="second-secret", **variables) for name in GENERATIONS[1:]
+        )
+        set_up(old, url)
+        lose_one_host_early(old)
+        orders = old.orders()
+        old.lose_everything(new)
+        lost_at = time.time()
+
+        new.follow("Download")
+        listing = new.follow("Listing", succeeds=False)
+        try_before_restoring(new)
+        (printed,) = re.findall(r"^ +(ansible-playbook .*)$", listing, re.MULTILINE)
+        new.follow("Restore")
+        assert (len(orders), new.orders()) == (15, orders)
+        new.follow("Checks")
+        assert not re.search("changed=[1-9]", new.type(printed))
+
+        new.write("fourth", ["n3"])
+        orders = new.orders()
+        new.lose_everything(newer)
+        newer.follow("Download")
+        newer.follow("Restore")
+        assert (len(orders), newer.orders()) == (20, orders)
+        newer.follow("Checks")
+
+        newer.follow("Drill")
+        newer.follow("Ordinary snapshot")
+        assert keys_served_from(newer.folder / "restored", ETCD_3_6, "/orders/", "root:second-secret") == orders
+        expire_the_first_cluster(newer, lost_at)

@@ -1,0 +1,354 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a restore selects in a downloaded directory."""
+
+from __future__ import annotations
+
+import os
+import random
+import shutil
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import last_reachable, parse_name
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.listing import Location
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.neighbors import Reach
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.periods import periods_of
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bucket import further_than
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bucket_files import parse_location
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.encrypted import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import raft_index_of
+
+from tests.support.age_keys import new_key
+from tests.support.next_steps import playbook_step
+from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import NAMES, ScriptedBucket, damage
+from tests.unit.plugins.module_utils._operations.archive.scripted_host import START, values_in
+
+
+@pytest.fixture
+def bucket(tmp_path, monkeypatch):
+    """n1 has the latest backup, and has died before the writes `gh`."""
+    return with_early_death(ScriptedBucket(tmp_path, monkeypatch))
+
+
+def with_early_death(bucket):
+    bucket.back_up()
+    bucket.save("cd")
+    bucket.back_up("n1")
+    bucket.save("ef")
+    bucket.save("gh", "n2", "n3")
+    return bucket
+
+
+def ranges(bucket):
+    ((history,),) = bucket.open().clusters
+    return [(period.first_index, period.last_index) for period in periods_of(history)]
+
+
+def test_latest_backup_is_continued_by_the_other_hosts(bucket):
+    assert bucket.restored() == "abcdefgh"
+    assert (bucket.selected.path, bucket.warnings) == (str(bucket.backups("n1")[-1]), [])
+    assert (bucket.selected.snapshot.cluster_id, ranges(bucket)) == ("2", [(2, 8)])
+
+
+@pytest.mark.parametrize(
+    "layout",
+    ["{name}", "{host}-{name}", "a/b/c/d/{host}/{name}", "{host}/encrypted/{name}", "{kind}/{host}/{name}"],
+)
+def test_files_may_be_anywhere(bucket, layout):
+    for path in list(bucket.root.glob("*/*")):
+        target = bucket.root / layout.format(host=path.parent.name, name=path.name, kind=path.suffix[1:])
+        target.parent.mkdir(parents=True, exist_ok=True)
+        path.rename(target)
+    (bucket.root / "loop").symlink_to(bucket.root)
+
+    assert (bucket.restored(), bucket.warnings) == ("abcdefgh", [])
+
+
+def test_mirrored_directories_have_records_and_other_files(bucket):
+    for name, host in bucket.hosts.items():
+        shutil.copytree(host.backups, bucket.root / name, dirs_exist_ok=True)
+    shutil.copy(bucket.backups()[0], bucket.root / "monday.db")
+
+    assert bucket.restored() == "abcdefgh"
+    assert ["monday.db" in warning for warning in bucket.warnings] == [True]
+
+
+def test_backups_of_one_second_may_overwrite_each_other(tmp_path, monkeypatch):
+    bucket = ScriptedBucket(tmp_path, monkeypatch, offsite_command=["cp", "{path}", str(tmp_path / "download")])
+    for name, values in zip(NAMES, "cde"):
+        bucket.now = START
+        bucket.back_up(name)
+        bucket.write(values)
+    bucket.save("f")
+
+    assert (len(list(bucket.root.glob("*.db"))), bucket.restored()) == (1, "abcdef")
+
+
+def test_damaged_backup_is_replaced_by_an_older_one(bucket):
+    latest = bucket.backups("n1")[-1]
+    damage(latest)
+
+    assert bucket.restored() == "abcdefgh"
+    assert [str(latest) in warning for warning in bucket.warnings] == [True]
+
+
+@pytest.mark.parametrize("number", range(6))
+def test_damaged_increments_are_replaced_by_those_of_another_host(bucket, number):
+    damaged = [*bucket.increments("n1"), *bucket.increments("n2")][number]
+    damage(damaged)
+
+    assert bucket.restored() == "abcdefgh"
+    assert not bucket.warnings or str(damaged) in bucket.warnings[0]
+
+
+def test_writes_that_only_damaged_files_have_are_not_left_out(bucket):
+    damage(bucket.increments("n2")[-1], bucket.increments("n3")[-1])
+
+    assert (bucket.restored(), bucket.restored("6"), len(bucket.warnings)) == ("wal_incomplete", "abcdef", 2)
+
+
+def test_only_increment_of_a_series_is_not_left_out_if_damaged(bucket):
+    bucket.back_up("n2")
+    bucket.save("", "n2")
+    bucket.save("i", "n2")
+    damage(bucket.increments("n2")[-1])
+
+    assert bucket.restored() == "wal_incomplete"
+
+
+def test_without_an_intact_backup_the_damage_is_refused(bucket):
+    damage(*bucket.backups())
+    assert bucket.restored() == "snapshot_damaged"
+    for path in bucket.backups():
+        path.unlink()
+    assert bucket.restored() == "snapshot_missing"
+    shutil.rmtree(bucket.root)
+    bucket.root.mkdir()
+    assert bucket.restored() == "snapshot_missing"
+
+
+def test_gap_divides_the_periods(bucket):
+    moment = bucket.now
+    bucket.write("ij")
+    bucket.back_up("n3")
+
+    assert (ranges(bucket), bucket.restored()) == ([(2, 8), (10, 10)], "abcdefghij")
+    assert bucket.restored(moment + 5) == "wal_incomplete"
+    assert "-e etcd_cluster_restore_until=8" in playbook_step(bucket.refusal)
+    assert (bucket.restored("8"), bucket.restored(moment + 10)) == ("abcdefgh", "abcdefghij")
+
+
+@pytest.mark.parametrize(
+    ("seconds", "expected"),
+    [(5, "wal_incomplete"), (10, "ab"), (35, "ab"), (65, "abcd"), (75, "abcd"), (85, "abcdef"), (115, "abcdefgh")],
+)
+def test_time_selects_the_backup_and_the_entry(bucket, seconds, expected):
+    bucket.save("i", "n2")
+
+    assert bucket.restored(START + seconds) == expected
+
+
+@pytest.mark.parametrize(("index", "expected"), [(1, "snapshot_missing"), (3, "abc"), (7, "abcdefg")])
+def test_index_selects_the_backup(bucket, index, expected):
+    assert bucket.restored(str(index)) == expected
+
+
+def test_idle_cluster_is_one_period(bucket):
+    moment = bucket.now
+    for _day in range(2):
+        bucket.write("..")
+        bucket.back_up()
+
+    assert (ranges(bucket), bucket.restored()) == ([(2, 8)], "abcdefgh")
+    assert bucket.selected.path == str(bucket.backups()[-1])
+    assert [bucket.restored(moment + seconds) for seconds in (5, 25, 55)] == ["abcdefgh"] * 3
+
+
+@pytest.mark.parametrize("skew", [-3600, 3600])
+@pytest.mark.parametrize("name", NAMES)
+def test_wrong_clock_on_one_host_loses_nothing(tmp_path, monkeypatch, name, skew):
+    bucket = ScriptedBucket(tmp_path, monkeypatch)
+    bucket.skews[name] = skew
+
+    assert with_early_death(bucket).restored() == "abcdefgh"
+
+
+def test_unrelated_cluster_must_be_named(bucket):
+    bucket.add_backup("xyz")
+
+    assert bucket.restored() == "ambiguous_source"
+    assert [bucket.restored(label=label) for label in ("2", "7", "8")] == ["abcdefgh", "xyz", "ambiguous_source"]
+
+
+@pytest.mark.parametrize("values", ["", "CDEFGHIJK"])
+def test_cluster_that_was_deployed_again_is_another_cluster(bucket, monkeypatch, values):
+    again = ScriptedBucket(bucket.folder, monkeypatch, "..", bucket.now + 60)
+    again.back_up()
+    again.save(values)
+    labels = [history.label for (history,) in bucket.open().clusters]
+
+    assert bucket.restored() == "ambiguous_source"
+    assert [bucket.restored(label=label) for label in labels] == ["abcdefgh", values]
+
+
+@pytest.mark.parametrize("inherited", ["abcdefgh", "abcde", "ab", "abcdefghij"])
+def test_restored_cluster_continues_the_history(bucket, inherited):
+    bucket.add_backup(inherited, "n1", is_restored=True)
+
+    assert [[history.label for history in cluster] for cluster in bucket.open().clusters] == [["2", "7"]]
+    assert (bucket.restored(), bucket.selected.snapshot.revision > 10**9) == (inherited, True)
+    assert (bucket.restored(START + 65), bucket.selected.last_revision > 10**9) == ("abcd", True)
+    assert (bucket.restored("5"), bucket.restored(label="2")) == ("abcde", "abcdefgh")
+
+
+@pytest.mark.parametrize("inherited", ["abcdefgX", "X", ""])
+def test_cluster_that_was_restored_from_other_data_is_another_cluster(bucket, inherited):
+    bucket.add_backup(inherited, "n1", is_restored=True)
+
+    assert bucket.restored() == "ambiguous_source"
+
+
+def test_copy_that_runs_beside_the_original_is_another_cluster(bucket):
+    bucket.add_backup("abcd", is_restored=True)
+    bucket.save("i", "n2")
+
+    assert bucket.restored() == "ambiguous_source"
+
+
+@pytest.mark.parametrize("backs_up", [False, True])
+def test_history_after_a_return_to_a_machine_snapshot_is_restored(bucket, backs_up):
+    bucket.save("")
+    machines = {name: host.snapshot_machine() for name, host in bucket.hosts.items()}
+    bucket.save("ijkl")
+    bucket.back_up("n2")
+    bucket.save("mn")
+    for name, host in bucket.hosts.items():
+        host.revert(machines[name])
+        host.restart()
+    bucket.save("I")
+    if backs_up:
+        bucket.back_up("n3")
+    bucket.save("J")
+
+    assert (bucket.restored(), ranges(bucket)) == ("abcdefghIJ", [(2, 11)])
+
+
+@pytest.fixture
+def encrypted(tmp_path, monkeypatch):
+    key = new_key(tmp_path / "identity.txt")
+    bucket = with_early_death(ScriptedBucket(tmp_path, monkeypatch, recipients=[key.recipient]))
+    bucket.identity = key.identity
+    return bucket
+
+
+def test_listing_decrypts_two_increments_of_each_series_and_no_backup(encrypted, monkeypatch):
+    decrypted = []
+    decrypt = age.decrypt
+    monkeypatch.setattr(age, "decrypt", lambda source, *rest: decrypted.append(source) or decrypt(source, *rest))
+    encrypted.open()
+
+    first_and_last = {encrypted.increments(name)[end] for name in NAMES for end in (0, -1)}
+    assert sorted(decrypted) == sorted({*map(str, first_and_last), str(encrypted.increments("n1")[1])})
+    assert encrypted.restored() == "abcdefgh"
+
+
+@pytest.mark.parametrize(("seconds", "expected"), [(-1000, "abcdefgh"), (0, "identity_unusable")])
+def test_files_for_another_key_may_have_later_writes(encrypted, tmp_path, seconds, expected):
+    encrypted.now += seconds
+    plain = encrypted.add_backup("xyz")
+    age.encrypt(str(plain), f"{plain}.age", [new_key(tmp_path / "other.txt").recipient])
+    plain.unlink()
+
+    assert encrypted.restored() == expected
+    assert (encrypted.restored(label="2"), len(encrypted.warnings)) == ("abcdefgh", 1)
+
+
+@pytest.mark.parametrize("identity", ["", "other.txt"])
+def test_without_the_key_nothing_is_listed(encrypted, tmp_path, identity):
+    encrypted.identity = identity and new_key(tmp_path / identity).identity
+
+    assert encrypted.restored() == "identity_unusable"
+
+
+def test_unreadable_directory_is_not_absent(bucket, monkeypatch):
+    scandir = os.scandir
+    monkeypatch.setattr(os, "scandir", lambda path: scandir("/absent" if str(path).endswith(("n2", "n3")) else path))
+
+    assert (bucket.restored(), bucket.restored(label="2")) == ("path_unusable", "abcdef")
+
+
+@pytest.mark.parametrize("seed", range(25))
+def test_random_bucket_restores_all_that_its_intact_files_reach_or_shows_a_gap(tmp_path, monkeypatch, seed):
+    draw = random.Random(seed)
+    bucket = ScriptedBucket(tmp_path, monkeypatch)
+    bucket.back_up()
+    letters = iter(map(chr, range(0x100, 0x200)))
+    for _step in range(10):
+        names = draw.sample(NAMES, draw.randint(1, 2))
+        if draw.random() < 0.3:
+            bucket.back_up(*names)
+        else:
+            bucket.save("".join(draw.choice([".", next(letters)]) for _write in range(3)), *names)
+    files = [*bucket.backups(), *bucket.increments()]
+    lost = draw.sample(files, draw.randint(0, len(files) // 3))
+    names = [parse_name(path.name) for path in bucket.increments() if path not in lost]
+    starts = [raft_index_of(str(path)) for path in bucket.backups() if path not in lost]
+    reachable = max((last_reachable(start, names) for start in starts), default=0)
+    for path in lost:
+        draw.choice([damage, os.unlink])(path)
+    known = max((parse_name(path.name).last for path in bucket.increments()), default=0)
+
+    assert bucket.restored() == (values_in(bucket.entries[:reachable]) if known <= reachable else "wal_incomplete")
+
+
+def further(bucket, path, last_index, uses_wal=False):
+    reach = Reach(str(path), ["1", "2", "3"], last_index, uses_wal)
+    found = further_than(reach, Identity("", str), str(bucket.folder))
+    return found and found.location
+
+
+@pytest.mark.parametrize("nested", ["", "encrypted"])
+def test_neighboring_directory_reaches_further(bucket, nested):
+    for path in list(bucket.root.glob("*/*")):
+        (path.parent / nested).mkdir(exist_ok=True)
+        path.rename(path.parent / nested / path.name)
+    backup = max(bucket.root.glob("n1/**/*.db"))
+
+    assert [further(bucket, backup, index) for index in (6, 8)] == [Location(str(bucket.root)), None]
+    assert further(bucket, bucket.root / "n1" / nested / "monday.db", 6) == Location(str(bucket.root))
+
+
+def test_only_the_same_cluster_reaches_further(bucket):
+    unrelated = bucket.add_backup("xyzxyzxyzxyz")
+    backup = bucket.backups("n1")[-1]
+
+    assert [further(bucket, backup, index) for index in (6, 8)] == [Location(str(bucket.root), "2"), None]
+    assert further(bucket, unrelated, 12) is None
+    assert further_than(Reach(f"{unrelated}.copy", ["9"], 1, False), Identity("", str), str(bucket.folder)) is None
+
+
+def test_restored_cluster_reaches_further_unless_the_old_wal_is_replayed(bucket):
+    backup = bucket.backups("n2")[-1]
+    bucket.add_backup("abcdefgh", "n1", is_restored=True)
+
+    assert [further(bucket, backup, 8, uses_wal) for uses_wal in (False, True)] == [Location(str(bucket.root)), None]
+
+
+@pytest.mark.parametrize(
+    ("path", "expected"),
+    [
+        ("a/", ("a", "")),
+        ("a@1f", ("a", "1f")),
+        ("a/@1f", ("a", "1f")),
+        ("b@2", ("b@2", "")),
+        ("a@x", None),
+        ("c@1", None),
+    ],
+)
+def test_directory_may_be_followed_by_a_cluster(tmp_path, path, expected):
+    for name in ("a", "b", "b@2"):
+        (tmp_path / name).mkdir()
+
+    assert parse_location(f"{tmp_path}/{path}") == (expected and (str(tmp_path / expected[0]), expected[1]))
