@@ -158,7 +158,7 @@ lint: environment ## Run ansible-test sanity, ansible-lint, ruff, mypy, and the 
 	@.venv/bin/python -m tools.lint $(GATE)
 
 .PHONY: bench
-bench: environment releases ## Run the benchmarks [ARGS=tasks|imports|testbed|availability|snapshot|role|checks|restore|backups|transfers|archive|clients|suite]
+bench: environment releases ## Run the benchmarks [ARGS=tasks|imports|testbed|availability|snapshot|role|checks|restore|backups|transfers|archive|bucket|clients|suite]
 	@PYTHONPATH=$(ANSIBLE_COLLECTIONS_PATH) .venv/bin/python -m tools.benchmarks $(ARGS)
 
 .PHONY: format

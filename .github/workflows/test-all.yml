@@ -58,9 +58,9 @@ jobs:
             3.9
             3.11
             3.14
-      # For Kubernetes from conda-forge.
+      # For Kubernetes and MinIO from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'origins' || matrix.part == 'repairs' || matrix.part == 'clients'
+        if: contains(fromJSON('["origins", "repairs", "clients", "recovery"]'), matrix.part)
       # Each night tests another sample. The scenarios have a job to themselves, so all of them run.
       - run: >-
           sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" QUORUM_ETCD_SEED=${{ github.run_number }}

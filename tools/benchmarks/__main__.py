@@ -16,7 +16,7 @@ from pathlib import Path
 from etcd_testbed import ReleaseMissing, releases
 from tests.support.ansible_playbook import STOCK, PlaybookBroken
 
-from . import availability, backup_rows, imports, snapshot, suite, tasks, testbed
+from . import availability, backup_rows, bucket, imports, snapshot, suite, tasks, testbed
 from .figures import Target
 from .role_rows import ROWS
 
@@ -33,6 +33,7 @@ BENCHMARKS = (
     "backups",
     "transfers",
     "archive",
+    "bucket",
     "clients",
     "suite",
 )
@@ -61,6 +62,7 @@ def main() -> int:
         "backups": lambda: _backups(arguments.rounds or 3, arguments),
         "transfers": lambda: _transfers(arguments.rounds or 3),
         "archive": lambda: _archive(arguments.rounds or 5),
+        "bucket": lambda: bucket.measure(arguments.rounds or 3),
         "clients": lambda: _clients(arguments.rounds or 1),
         "suite": suite.measure,
     }

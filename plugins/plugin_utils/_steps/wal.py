@@ -150,7 +150,8 @@ def _replay_candidate(
     elif run.desired["image"]:
         args["image"] = run.desired["image"]
     else:
-        return _failed_result(missing_binary(run))
+        refusal = missing_binary(run)
+        return _failed_result(point_in_time.with_drill(refusal) if choice.bundle else refusal)
     sha256 = run.snapshot["snapshot"]["sha256"]
     args.update(state="applied", sha256=sha256, only_keys=run.operation.copies_keys, keep_staged=True)
     args.update(checkpoints=member_checkpoints(choice, candidate, members), accept=run.options["accept"])

@@ -772,6 +772,9 @@ argument_specs:
       etcd_cluster_restore_from: &restore_from
         description:
           - Path of the snapshot on the controller, or else on a host of the group.
+          - It may be a directory on the controller with the backups and increments of any hosts. The playbook then
+            selects those for O(etcd_cluster_restore_until), or without a target lists what can be restored and fails.
+            If the directory has several clusters, append C(@) and one of the listed cluster IDs.
           - Without it, the playbook lists the backups and fails.
         type: str
         default: ""
@@ -779,7 +782,7 @@ argument_specs:
         description:
           - The last Raft index to apply to the snapshot, a time, or V(end) for every committed write.
           - The writes come from the increments beside the snapshot and from a member's WAL. A time needs increments and
-            a zone, as in V(2027-01-02T09:30:00Z).
+            a zone, as in V(2027-01-02T09:30:00Z) or V(2027-01-02T09-30-00Z).
           - C(quorum.etcd.restore_keys) lists the deletions since the snapshot, each with the entry before it.
         type: raw
         default: ""

@@ -225,6 +225,12 @@ def compaction_differs(before: tuple[int, int], after: tuple[int, int]) -> Refus
     )
 
 
+def with_drill(missing_binary: Refusal) -> Refusal:
+    """Returns the refusal for a host without etcd, with the advice to replay the increments on the controller."""
+    drill = "Or make a snapshot on the controller (etcd_backup with replay_with and output), and restore from that."
+    return missing_binary._replace(next_step=join_advice(" ", (missing_binary.next_step, drill)))
+
+
 def verification_text(start: int, last_index: int, verified_index: int) -> str:
     """Returns the sentences that say up to which entry a replay from the entry `start` is known to be right."""
     if verified_index >= last_index:

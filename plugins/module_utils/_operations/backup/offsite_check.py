@@ -34,7 +34,7 @@ def offsite_problem(files: t.Sequence[str], user: str, group: str, config_dir: s
     for path in configurations:
         if not os.path.exists(path):
             return f"{path} does not exist"
-        if os.path.dirname(path) == config_dir and not os.path.islink(path):
+        if os.path.dirname(path) == config_dir and not os.path.islink(path) and os.access(path, os.R_OK):
             with open(path, "rb") as file:
                 is_readable = _is_permitted("-r", "/dev/stdin", user, group, file)
         else:

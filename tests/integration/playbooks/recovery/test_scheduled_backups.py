@@ -71,6 +71,7 @@ def etcdctl(site, arguments):
 @pytest.mark.follows("job_failed")
 def test_only_the_failing_host_is_reported_and_authentication_is_on(site):
     site.on_all(SERVER, ["n1", "n3"])
+    on_n2(site, "install -D -m 644 /dev/null /etc/etcd/rclone.conf")
     (failed,) = (task for task in site.run("deploy") if task.outcome not in ("ok", "skipped"))
     assert (failed.host, failed.result["error"]["code"]) == ("n2", "job_failed"), failed
     assert "rclone" in failed.result["msg"]

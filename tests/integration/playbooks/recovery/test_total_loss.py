@@ -29,6 +29,8 @@ NAMES = ("n1", "n2", "n3")
 GENERATIONS = ("old", "new", "newer")
 # What the page says to keep. The CA directory is lost on purpose.
 KEPT = ("identity.txt", "recipients.txt", "rclone.conf", "offsite.yml", "group_vars")
+# The first start may only wait for a run that the timer has begun earlier.
+ARCHIVE_NOW = "systemctl reset-failed etcd-archive; systemctl start etcd-archive; systemctl start etcd-archive"
 ETCDCTL = "cd /etc/etcd/pki; /opt/etcd/etcdctl --cacert ca.crt --cert client.crt --key client.key"
 
 
@@ -62,7 +64,7 @@ class Operator(Site):
     def write(self, prefix, uploaders):
         for number in range(5):
             self.etcdctl(f"put /orders/{prefix}{number} {prefix}")
-        self.on_all("systemctl start etcd-archive; systemctl start etcd-archive", uploaders)
+        self.on_all(ARCHIVE_NOW, uploaders)
 
     def orders(self):
         return json.loads(self.etcdctl("get --prefix /orders/ --write-out json"))["kvs"]
@@ -101,7 +103,7 @@ def lose_one_host_early(operator):
     operator.variables["root_password"] = "second-secret"
     # The job cannot log in anymore, and saves what the WAL records as committed.
     operator.etcdctl("put /last write")
-    operator.shell("n3", "systemctl start etcd-archive; systemctl start etcd-archive")
+    operator.shell("n3", ARCHIVE_NOW)
 
 
 def try_before_restoring(operator):

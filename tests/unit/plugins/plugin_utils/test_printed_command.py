@@ -53,6 +53,7 @@ def started_with(*arguments):
             values=parsed.values,
             requests_plaintext=variables.requests_plaintext(),
             command_line=variables.command_line(parsed.values),
+            whole_command_line=variables.command_line(parsed.values, is_whole=True),
         )
 
 
@@ -179,3 +180,11 @@ def test_ssh_arguments_are_only_named(flag):
 )
 def test_a_whole_restore_prints_the_commands_of_restore_keys(playbook):
     assert started_with(playbook).command_line == started_with(PLAYBOOK).command_line
+
+
+def test_a_whole_restore_keeps_its_playbook_and_only_names_the_variables_of_a_deployment():
+    variables = f"{PREFIX}mirror=https://user:hunter2@mirror.invalid {PREFIX}forget=etcd {PREFIX}backup_identity=/key"
+    assert started_with("-i", "/hosts.yml", "quorum.etcd.restore", "-e", variables).whole_command_line == {
+        "arguments": ["-i", "/hosts.yml", "quorum.etcd.restore", "-e", f"{PREFIX}backup_identity=/key"],
+        "omitted": [f"{PREFIX}mirror"],
+    }

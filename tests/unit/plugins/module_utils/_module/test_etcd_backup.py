@@ -7,11 +7,14 @@ import functools
 import gzip
 import os
 import shutil
+import time
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup as action
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import encrypted, offsite
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.catalog import all_backups
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import drill
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.compared_replay import Replayed
 
 from tests.support.trees import read_tree, write_tree
 from tests.unit.plugins.module_utils._module import test_etcd_data_dir_snapshot as stopped
@@ -30,6 +33,9 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
 )
 from tests.unit.plugins.module_utils._module.test_etcd_snapshot import DATABASE, LIVE_REVISION, serve_snapshots
 from tests.unit.plugins.module_utils._module.test_scheduled_uploads import encrypt
+from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import ScriptedBucket, damage
+from tests.unit.plugins.module_utils._operations.archive.scripted_host import START
+from tests.unit.plugins.module_utils._operations.archive.test_bucket import with_early_death
 from tests.unit.plugins.module_utils._operations.backup.test_retention import store
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
@@ -180,3 +186,93 @@ def test_encrypted_backup_is_rehearsed_with_the_identity(tmp_path, monkeypatch):
     (backup,) = all_backups(str(tmp_path / "backups"))
     assert list(backup.record.recipients) == [RECIPIENT]
     assert [(call.path, call.identity) for call in decryptions] == [(backup.path, str(tmp_path / "key.txt"))]
+
+
+@pytest.fixture
+def drilling(tmp_path, monkeypatch):
+    """Runs a drill on a bucket whose last increment is 100 s old. The replay is only recorded, in `replays`."""
+    bucket = with_early_death(ScriptedBucket(tmp_path, monkeypatch))
+    program = tmp_path / "etcd"
+    program.write_text("#!/bin/sh\necho etcd Version: 3.6.1\n")
+    program.chmod(0o755)
+    monkeypatch.setattr(drill, "rehearse", lambda *_arguments: None)
+
+    def run(check_mode=False, now=START + 210, **options):
+        monkeypatch.setattr(time, "time", lambda: now)
+        given = {"src": bucket.root, "replay_with": program, **options}
+        return fake_action(action.ActionModule, None, given, check_mode, staging_in(tmp_path).parent).execute({})
+
+    run.bucket = bucket
+    run.replays = fake_function(monkeypatch, drill, "replay_backup", Replayed(8, []))
+    return run
+
+
+def code_of(result):
+    return result.get("refusal", {}).get("code")
+
+
+@pytest.mark.option("replay_with", "until", "accept")
+@pytest.mark.parametrize(
+    ("until", "last_index", "age"), [(None, 8, 100), (5, 5, 130), ("2027-01-15T08-01-25Z", 6, 130)]
+)
+def test_drill_replays_up_to_the_target(tmp_path, drilling, until, last_index, age):
+    result = drilling(until=until, accept="replay_differs")
+
+    ((program, index, accept),) = [
+        (one.request.program, one.request.last_index, one.request.accept) for one in drilling.replays
+    ]
+    assert (program, index, accept) == (str(tmp_path / "etcd"), last_index, ["replay_differs"])
+    assert (result["changed"], result["drill"]["last_index"], result["drill"]["age"]) == (False, last_index, age)
+
+
+@pytest.mark.option("max_age")
+@pytest.mark.parametrize(("now", "code"), [(210, None), (211, "data_too_old"), (50, None), (9, "data_too_old")])
+def test_drill_fails_for_old_data_and_for_a_time_far_ahead(tmp_path, drilling, now, code):
+    result = drilling(now=START + now, max_age=100, output=tmp_path / "latest.db")
+
+    assert (code_of(result), (tmp_path / "latest.db").exists(), "drill" in result) == (code, code is None, True)
+
+
+@pytest.mark.option("output")
+def test_drill_replaces_only_its_own_output(tmp_path, drilling):
+    output = drilling.bucket.root / "latest.db"
+    assert (drilling(check_mode=True, output=output)["changed"], output.exists()) == (True, False)
+    assert [drilling(output=output)["snapshot"]["path"] for _run in range(2)] == [str(output)] * 2
+    assert output.stat().st_mode & 0o777 == 0o600
+
+    before = read_tree(drilling.bucket.root)
+    for path in (drilling.bucket.backups()[0], tmp_path / "absent/latest.db"):
+        assert code_of(drilling(output=path)) == "path_unusable"
+    assert read_tree(drilling.bucket.root) == before
+
+
+@pytest.mark.parametrize(
+    ("options", "code"),
+    [
+        ({"replay_with": "no-such-program"}, "binary_unavailable"),
+        ({"replay_with": "true"}, "binary_unavailable"),
+        ({"src": SNAPSHOT}, "path_unusable"),
+        ({"until": 9}, "entry_not_committed"),
+        ({"until": "2027-01-15T09:00:00Z"}, "wal_incomplete"),
+        ({"until": "yesterday"}, None),
+        ({"max_age": "2h"}, None),
+        ({"max_age": ""}, None),
+        ({"max_age": 0}, None),
+        ({"keep": 1}, None),
+        ({"replay_with": None}, None),
+    ],
+)
+def test_drill_rejects_bad_input(drilling, options, code):
+    result = drilling(**options)
+
+    assert (result["failed"], code_of(result), drilling.replays) == (True, code, [])
+
+
+def test_drill_refuses_a_gap_before_the_end(drilling):
+    damage(*(drilling.bucket.increments(name)[-1] for name in ("n2", "n3")))
+
+    assert code_of(drilling()) == "wal_incomplete"
+
+
+def test_source_needs_a_binary(tmp_path):
+    assert back_up(tmp_path, src=SNAPSHOT)["failed"]

@@ -146,3 +146,25 @@ def test_recipients_are_checked_for_the_host(monkeypatch):
     checks = fake_function(monkeypatch, member_backups, "check_recipients")
     assert run(state="checked", recipients=["age1first"], host="h2").ok
     assert [(check.recipients, check.machine) for check in checks] == [(["age1first"], "h2")]
+
+
+@pytest.mark.option("offsite")
+@pytest.mark.parametrize(
+    ("program", "mode", "is_own_directory", "refusal"),
+    [
+        ("sh", 0o644, True, None),
+        ("no-such-program", 0o644, True, "offsite_unusable"),
+        ("sh", None, True, "offsite_unusable"),
+        ("sh", 0o000, True, "offsite_unusable"),
+        ("sh", 0o000, False, "offsite_unusable"),
+    ],
+)
+def test_offsite_command_is_checked_for_a_user_that_does_not_exist(tmp_path, program, mode, is_own_directory, refusal):
+    configuration = tmp_path / "rclone.conf"
+    if mode is not None:
+        configuration.touch()
+        configuration.chmod(mode)
+    config_dir = str(tmp_path) if is_own_directory else "/etc/etcd"
+    offsite = {"files": [program, str(configuration)], "user": "absent", "group": "absent", "config_dir": config_dir}
+
+    assert run(state="checked", offsite=offsite, host="h2").json.get("refusal", {}).get("code") == refusal
