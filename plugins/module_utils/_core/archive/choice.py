@@ -123,25 +123,28 @@ def settle(archive: ArchiveData, history: History, backup: Series, until: str) -
     time = target_time(until)
     if time is None or _has_time(archive, time):
         return archive
-    moment = _moment_by_backups(archive, history, backup, time)
+    moment = _moment_by_other_files(archive, history, backup, time)
     if moment is None:
         return archive
     return {**archive, "moment": moment, "ends_at": max(archive["ends_at"], time)}
 
 
-def _moment_by_backups(archive: ArchiveData, history: History, backup: Series, time: float) -> MomentData | None:
-    """Returns the entry for a time that no increment covers, if a backup has that time or shows an idle cluster."""
+def _moment_by_other_files(archive: ArchiveData, history: History, backup: Series, time: float) -> MomentData | None:
+    """Returns the entry for a time that the increments do not cover, if the backup has that time or no write follows."""
     if backup.taken_at == time:
         return {"index": backup.raft_index, "next_index": backup.raft_index, "uncertain_since": time}
+    if time < archive["ends_at"]:
+        return None
     index = archive["last_index"]
-    revisions = {span.revision for series in history.series for span in series.spans if span.last == index}
-    if not archive["count"]:
-        revisions.add(backup.revision)
-    for series in history.series:
-        if series.is_after_gap and series.taken_at >= time >= archive["ends_at"] and series.revision in revisions - {0}:
-            # Leases and users may have changed, but no key has.
-            since = max(archive["ends_at"], backup.taken_at)
-            return {"index": index, "next_index": max(index, series.raft_index), "uncertain_since": since}
+    spans = [span for series in history.series for span in series.spans]
+    revisions = {span.revision for span in spans if span.last == index} if archive["count"] else {backup.revision}
+    backups = [series for series in history.series if series.taken_at >= time]
+    later = [span.last for span in spans if span.saved_at >= time] + [series.raft_index for series in backups]
+    if later and min(later) <= index:
+        return {"index": index, "next_index": index, "uncertain_since": time}
+    if any(series.is_after_gap and series.revision in revisions - {0} for series in backups):
+        # No key has changed, but leases and users may have.
+        return {"index": index, "next_index": min(later), "uncertain_since": max(archive["ends_at"], backup.taken_at)}
     return None
 
 

@@ -136,9 +136,11 @@ def _starts_again(series: Series, earlier: Series) -> bool:
     else:
         has_same_clock = series.directory == earlier.directory
     latest = series.taken_at if has_same_clock else series.taken_at - _CLOCK_ERROR_SECONDS
-    committed = [(earlier.taken_at + _START_SECONDS, earlier.raft_index)]
-    committed += [(span.saved_at, span.last) for span in earlier.spans]
-    return any(time < latest and index > series.raft_index for time, index in committed)
+    committed = [(earlier.taken_at + _START_SECONDS, earlier.raft_index, earlier.revision)]
+    committed += [(span.saved_at, span.last, span.revision) for span in earlier.spans]
+    # A database does not store the index of a request that has changed nothing.
+    differing = [(time, index) for time, index, revision in committed if not 0 < revision == series.revision]
+    return any(time < latest and index > series.raft_index for time, index in differing)
 
 
 def clusters_of(histories: t.Iterable[History], has_data_of: t.Callable[[History, History], bool]) -> list[Cluster]:

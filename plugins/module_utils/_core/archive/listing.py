@@ -44,7 +44,8 @@ def _title(history: History, earlier: t.Sequence[History], root: str) -> str:
     """Returns a heading with a history's label, its origin, and its directories below `root`."""
     directories = sorted({series.directory[len(root) :].lstrip("/") or "." for series in history.series})
     origin = f", which a restore has made from {earlier[-1].label}" if earlier else ""
-    return f"Cluster {history.label}{origin}, in {', '.join(directories)}:"
+    kind = "Cluster" if history.cluster_id else "Cluster of the member"
+    return f"{kind} {history.label}{origin}, in {', '.join(directories)}:"
 
 
 def _period_lines(history: History) -> list[str]:

@@ -75,7 +75,7 @@ def further_refusal(further: Further, reach: Reach) -> Refusal:
         f"a replay from {reach.path} ends with entry {reach.last_index}, but other files in "
         f"{further.location.directory} have later writes, up to {utc_text(int(further.ends_at))}",
         advise(
-            "Use {}. To lose those writes instead, use {}.",
+            "For the latest state, use {}. To lose those writes instead, use {}.",
             terms.setting("src", further.location.text),
             terms.accept(codes.LATER_WRITES_EXIST),
         ),

@@ -108,10 +108,9 @@ class Survey:
 
         spans = tuple(_spans(files, header_of))
         first = next(filter(None, map(header_of, files)), None)
-        taken_at = time_in_name(os.path.basename(stem))
         if first is None:
             self.unidentified.append(stem)
-            self.unread += [Unread(taken_at, refusal) for refusal in self._failures[:1]]
+            self.unread += [Unread(time_in_name(os.path.basename(stem)), refusal) for refusal in self._failures[:1]]
             return None
         self.damaged += [refusal.message for refusal in self._failures]
         base = first.base
@@ -120,7 +119,7 @@ class Survey:
             backup="",
             directory=os.path.dirname(stem),
             name=base.name,
-            taken_at=taken_at,
+            taken_at=time_in_name(base.name),
             finished_at=base.finished_at,
             raft_index=base.raft_index,
             revision=first.since if has_start else 0,
@@ -179,7 +178,7 @@ class Survey:
                 raise Refused(damaged(path, "its members cannot be read"))
             index = content.consistent_index or 0
             revision = content.revision
-            member_ids = [member.member_id for member in content.members]
+            member_ids = [*(member.member_id for member in content.members), *(content.removed or ())]
         taken_at = backup.taken if backup else time_in_name(os.path.basename(path))
         return Series(
             backup=path,

@@ -57,9 +57,9 @@ class Operator(Site):
     def follow(self, heading, succeeds=True):
         return "".join(self.type(commands, succeeds) for commands in blocks(heading))
 
-    def etcdctl(self, arguments):
+    def etcdctl(self, arguments, attempts=1):
         login = f"--endpoints https://127.0.0.1:2379 --user root:{self.variables['root_password']}"
-        return self.shell("n2", f"{ETCDCTL} {login} {arguments}")
+        return self.shell("n2", f"for _ in $(seq {attempts}); do {ETCDCTL} {login} {arguments} && exit; done; false")
 
     def write(self, prefix, uploaders):
         for number in range(5):
@@ -98,8 +98,10 @@ def lose_one_host_early(operator):
     operator.shell("n1", "systemctl start etcd-backup")
     operator.write("second", NAMES)
     operator.containers["n1"].kill()
+    operator.etcdctl("endpoint health", attempts=30)
     operator.write("third", ["n2", "n3"])
-    operator.etcdctl("user passwd root --interactive=false <<END\nsecond-secret\nEND")
+    operator.shell("n2", "echo second-secret > /password")
+    operator.etcdctl("user passwd root --interactive=false < /password")
     operator.variables["root_password"] = "second-secret"
     # The job cannot log in anymore, and saves what the WAL records as committed.
     operator.etcdctl("put /last write")

@@ -73,7 +73,7 @@ class ScriptedBucket:
     def increments(self, name="*"):
         return sorted(self.root.glob(f"{name}/*.increment*"), key=lambda path: path.name)
 
-    def add_backup(self, entries, directory="other", first_member=7, is_restored=False):
+    def add_backup(self, entries, directory="other", first_member=7, is_restored=False, removed=()):
         """Adds a backup of any cluster, without increments or a record."""
         self.now += 10
         path = self.root / directory / f"{utc_text(self.now).replace(':', '-')}.db"
@@ -86,7 +86,10 @@ class ScriptedBucket:
         member = InitialMember(first_member, "m", ("http://127.0.0.1:1",))
         members = [(b"%x" % first_member, member.record.encode())]
         meta = [(b"consistent_index", struct.pack(">Q", index))]
-        path.write_bytes(DatabaseTree({"key": keys, "members": members, "members_removed": [], "meta": meta}).content)
+        former = [(b"%x" % member_id, b"removed") for member_id in removed]
+        path.write_bytes(
+            DatabaseTree({"key": keys, "members": members, "members_removed": former, "meta": meta}).content
+        )
         append_checksum(str(path))
         return path
 

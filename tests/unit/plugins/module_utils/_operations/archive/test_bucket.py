@@ -10,6 +10,7 @@ import random
 import shutil
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.histories import histories_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import last_reachable, parse_name
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.listing import Location
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.neighbors import Reach
@@ -150,6 +151,18 @@ def test_time_selects_the_backup_and_the_entry(bucket, seconds, expected):
     assert bucket.restored(START + seconds) == expected
 
 
+@pytest.mark.parametrize("backs_up", [False, True])
+def test_every_time_in_a_listed_period_is_restored_without_a_later_write(bucket, backs_up):
+    if backs_up:
+        bucket.back_up("n1")
+    ((history,),) = bucket.open().clusters
+    (period,) = periods_of(history)
+    written_at = {"ab": 0, "abcd": 30, "abcdef": 70, "abcdefgh": 100}
+
+    for moment in range(int(period.begins_at), int(period.ends_at) + 1, 5):
+        assert START + written_at[bucket.restored(moment)] < moment
+
+
 @pytest.mark.parametrize(("index", "expected"), [(1, "snapshot_missing"), (3, "abc"), (7, "abcdefg")])
 def test_index_selects_the_backup(bucket, index, expected):
     assert bucket.restored(str(index)) == expected
@@ -191,6 +204,23 @@ def test_cluster_that_was_deployed_again_is_another_cluster(bucket, monkeypatch,
 
     assert bucket.restored() == "ambiguous_source"
     assert [bucket.restored(label=label) for label in labels] == ["abcdefgh", values]
+
+
+def test_backup_may_lack_the_index_of_requests_that_changed_nothing(bucket):
+    ((history,),) = bucket.open().clusters
+    of_n2 = history.series[1]
+    backup = of_n2._replace(taken_at=bucket.now + 60, raft_index=7, is_after_gap=True, spans=())
+
+    counts = [len(histories_of([*history.series, backup._replace(revision=revision)])) for revision in (9, 8)]
+    assert counts == [1, 2]
+
+
+def test_backups_are_of_one_cluster_although_all_members_were_replaced(tmp_path, monkeypatch):
+    bucket = ScriptedBucket(tmp_path, monkeypatch)
+    bucket.add_backup("ab")
+    bucket.add_backup("abc", first_member=8, removed=[7])
+
+    assert bucket.restored() == "abc"
 
 
 @pytest.mark.parametrize("inherited", ["abcdefgh", "abcde", "ab", "abcdefghij"])
