@@ -1332,12 +1332,18 @@ releases:
         Check the data of such restores. ``restore`` and ``restore_keys`` now verify
         each replay, and refuse a difference with ``replay_differs``. Increments from
         0.6.0 still restore, as unverified.'
+      - '**A restore of one backup to its end ignored other hosts'' later increments**
+        in neighboring directories. That is now refused with ``later_writes_exist``.
+        Set ``etcd_cluster_restore_from`` to the whole download.'
       - '**After a return to a VM snapshot, a restore from the WAL archive could take
         the abandoned history.** It now takes the continued one, or is refused with
         ``wal_incomplete``.'
       - '**On etcd 3.4, the WAL archive of 0.6.0 uploaded new passwords in clear text**
         unless it had recipients. Change those passwords, after ``deploy`` has updated
         the timers. On another tool''s cluster, ``backup`` updates them.'
+      - A run that installs the backup timer is refused with ``offsite_unusable``
+        if a host lacks the off-site command's program or configuration. It used to
+        fail with ``job_failed`` after its changes.
       - With a WAL archive, each host takes a new backup once after its timers are
         updated, and whenever etcd's version changes. On etcd 3.4 with unencrypted
         uploads, it also does so when a password is set. These backups count toward
@@ -1358,10 +1364,17 @@ releases:
         and ``restore_keys`` now compare it with the original cluster, and refuse
         a difference with the new code ``replay_differs``, which ``etcd_cluster_accept``
         can override.
+      - etcd_cluster role - a restore of one backup to ``end`` lost the writes that
+        only a neighboring directory had. It is now refused with the new code ``later_writes_exist``,
+        which ``etcd_cluster_accept`` can override.
       - etcd_cluster role - if the WAL archive had two histories, as after a return
         to a VM snapshot, a restore could take the abandoned one. It now takes the
         one that the cluster has continued and names the other, or is refused with
         ``wal_incomplete``.
+      - etcd_cluster role - on new hosts, ``end`` was refused for a backup that no
+        increment had followed.
+      - etcd_cluster role - on new hosts, check mode compared the root password with
+        that of the backup, even if the increments had changed it.
       - etcd_cluster role - the WAL archive's job now runs while a restarted member
         waits for quorum. It stayed queued, so the last committed writes were not
         uploaded. ``deploy``, or ``backup`` on another tool's cluster, updates its
@@ -1372,6 +1385,18 @@ releases:
         mode, it lists the planned work.
       minor_changes:
       - etcd_alarm - return ``compacted_revision``.
+      - etcd_backup - add the options ``replay_with``, ``until``, ``max_age``, ``output``
+        and ``accept`` for a drill, which restores a downloaded directory on the controller
+        and can save the result as an ordinary snapshot.
+      - etcd_cluster role - ``etcd_cluster_restore_from`` accepts a directory with
+        the backups and increments of all hosts. ``restore`` and ``restore_keys``
+        list its restorable periods, and select the files for ``end``, a time or an
+        entry.
+      - etcd_cluster role - ``etcd_cluster_restore_until`` accepts a time as it is
+        written in the name of a backup.
+      - etcd_cluster role - a host that lacks the program or the configuration of
+        its off-site command is refused with the new code ``offsite_unusable``, before
+        the cluster changes.
       - etcd_cluster role - each increment of the WAL archive records a checkpoint
         of the member's database. The plan and the summary of ``restore`` and ``restore_keys``
         say up to which entry a replay is verified.
@@ -1391,5 +1416,6 @@ releases:
     - 0.7.0.yml
     - archive-status.yml
     - safe-compaction.yml
+    - total-loss.yml
     - verified-replay.yml
     release_date: '2027-01-04'

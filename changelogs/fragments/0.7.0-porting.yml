@@ -10,7 +10,7 @@ breaking_changes:
     from 0.6.0 still restore, as unverified.'
   - '**After a return to a VM snapshot, a restore from the WAL archive could take the abandoned history.**
     It now takes the continued one, or is refused with ``wal_incomplete``.'
-  - '**``end`` ignored the later increments of other hosts** in the directories beside the backup''s own.
+  - '**A restore of one backup to its end ignored other hosts'' later increments** in neighboring directories.
     That is now refused with ``later_writes_exist``. Set ``etcd_cluster_restore_from`` to the whole download.'
   - A run that installs the backup timer is refused with ``offsite_unusable`` if a host lacks the off-site
     command's program or configuration. It used to fail with ``job_failed`` after its changes.

@@ -64,7 +64,8 @@ options:
   src:
     description:
       - Path to an existing backup on the controller, which may be a gzip, zip or tar file.
-      - With O(rehearse_with), the module copies it to the host and rehearses a restore. No backup is taken, removed or copied off-site.
+      - With O(rehearse_with), the module copies it to the host and rehearses a restore. No backup is taken,
+        removed or copied off-site.
       - O(max_size) and O(skip_hash_check) apply to this file.
       - With O(replay_with), it is a directory with the backups and increments of any hosts. If that has several
         clusters, append C(@) and one of the listed cluster IDs.

@@ -47,9 +47,9 @@ _WITHOUT_CLUSTER: Result = {"damaged_members": [], "removed": [], "seconds": Non
 
 
 def is_drill(task_args: Result) -> bool:
-    """Returns whether a task has an option that only a drill takes, or a source without a backup directory."""
+    """Returns whether a task has an option that only a drill takes, or a directory as its source."""
     has_own_option = any(task_args.get(name) is not None for name in _OWN_OPTIONS)
-    return has_own_option or bool(task_args.get("src") and not {"dest", "rehearse_with"} & task_args.keys())
+    return has_own_option or parse_location(str(task_args.get("src") or "")) is not None
 
 
 def run_drill(action: Action, task_args: Result, check_mode: bool) -> Result:

@@ -97,6 +97,7 @@ def _result_of_earlier_restore(step: Step) -> Result | None:
         }
         cluster_id = plan.restored_cluster_id(run.updated(snapshot=without_file))
         if earlier_restores.is_finished(run, cluster_id):
+            step.require(earlier_restores.check_same_end(run, cluster_id))
             return without_file
         if earlier_restores.is_begun(run, cluster_id):
             return _find_replayed_snapshot(step, sha256, cluster_id)

@@ -5,15 +5,19 @@
 
 from __future__ import annotations
 
+import subprocess
 import time
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bundle import archived_writes
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import raft_index_of
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import batches, isolated_member
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.logged_password import match_after_writes
 
 from etcd_testbed import Cluster, releases
+from etcd_testbed.cluster import PASSWORD
 from tests.integration.modules.driver import run_main
 from tests.integration.modules.test_point_in_time import (
     contents,
@@ -181,3 +185,30 @@ def test_lease_that_expires_in_the_temporary_etcd_fails_the_replay(cluster, tmp_
     monkeypatch.setattr(isolated_member, "_why_not_applied", lambda directory, _index: pending(directory, 1))
 
     assert replay(cluster, backup, str(granted))[0].json["error"]["code"] == "server_error"
+
+
+@pytest.mark.parametrize("version", one_of_each_minor("3.4"))
+def test_root_password_is_predicted_from_the_increments(version, tmp_path):
+    with Cluster(1, version=version, flags={"bcrypt_cost": 4}) as cluster:
+        host = ArchivingHost(tmp_path, cluster.connection, cluster.leader.data_dir, offsite_command=[])
+        host.back_up()
+        (backup,) = host.backups.glob("*.db")
+
+        def predicted():
+            host.archive()
+            archive = collect_for(backup, tmp_path / "bundle")
+            writes = archived_writes(str(tmp_path / "bundle"), raft_index_of(str(backup)) or 0, archive["last_index"])
+            return match_after_writes(str(backup), writes, "second", PASSWORD)
+
+        for command in ("user add root:deleted", "user delete root"):
+            cluster.etcdctl(*command.split())
+        cluster.enable_auth()
+        host.settings["connection"] = cluster.connection
+        assert predicted() == "previous"
+        login = [releases.find(version).etcdctl, "--endpoints", cluster.leader.client_url, "--user"]
+        change = ["user", "passwd", "root", "--interactive=false"]
+        subprocess.run([*login, f"root:{PASSWORD}", *change], input=b"second\n", check=True)
+        host.settings["connection"] = {**cluster.connection, "password": "second"}
+        assert predicted() == "current"
+        subprocess.run([*login, "root:second", "auth", "disable"], check=True)
+        assert predicted() == "unused"

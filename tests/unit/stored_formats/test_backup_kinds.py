@@ -92,7 +92,7 @@ def test_a_host_reports_its_earlier_restores_after_the_result_was_deleted(stored
         "replay": {"sha256": only_backup(stored, "n2").record.sha256, "until": "8"},
     }
     assert member_backups._run_operation(params, check_mode=True)["earlier"] == {
-        "records": [{"cluster_id": "8a8f1b6a3b2a5d1c", **known}],
+        "records": [{"cluster_id": "8a8f1b6a3b2a5d1c", "last_index": 0, **known}],
         "saved": [{"path": result.path, **known}],
         "initial_revision": 1000000005,
     }

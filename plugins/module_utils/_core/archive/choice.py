@@ -130,7 +130,7 @@ def settle(archive: ArchiveData, history: History, backup: Series, until: str) -
 
 
 def _moment_by_other_files(archive: ArchiveData, history: History, backup: Series, time: float) -> MomentData | None:
-    """Returns the entry for a time that the increments do not cover, if the backup has that time or no write follows."""
+    """Returns the entry for a time outside the increments, if the backup has that time or no write follows."""
     if backup.taken_at == time:
         return {"index": backup.raft_index, "next_index": backup.raft_index, "uncertain_since": time}
     if time < archive["ends_at"]:

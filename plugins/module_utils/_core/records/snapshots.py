@@ -178,6 +178,8 @@ class RestoreRecord(t.TypedDict):
     cluster_id: str
     sha256: str
     replay: ReplayOrigin | None
+    # The last replayed entry, or 0 if unknown.
+    last_index: int
 
 
 class EarlierRestores(t.TypedDict):

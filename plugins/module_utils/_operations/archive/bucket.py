@@ -78,7 +78,7 @@ class Bucket:
         warnings = [f"A damaged file is left out: {message}." for message in damaged[:_SHOWN_FILES]]
         if len(damaged) > _SHOWN_FILES:
             warnings.append(f"{len(damaged) - _SHOWN_FILES} more damaged files are left out.")
-        unread = self._unread(since=0)
+        unread = self._unread()
         if unread:
             warnings.append(f"Files that cannot be read are left out ({len(unread)}): {unread[0].message}.")
         unknown = survey.files.unknown
@@ -101,7 +101,7 @@ class Bucket:
             try:
                 attempts.append(self._attempt(history, backup, until, reads_all, stops_at_target))
             except Refused as refused:
-                if refused.refusal.code not in DAMAGE:
+                if not _is_damage(refused.refusal, backup):
                     raise
                 self._survey.damaged.append(refused.refusal.message)
                 refusal = refused.refusal
@@ -110,14 +110,17 @@ class Bucket:
                 break
         if not attempts:
             raise Refused(refusal)
-        return self._keep_best(attempts, until)._replace(last_revision=max(part.last_revision for part in cluster))
+        # A label leaves out later restores, but their clients have seen higher revisions.
+        whole = next(parts for parts in self.clusters if parts[0] is cluster[0])
+        return self._keep_best(attempts, until)._replace(last_revision=max(part.last_revision for part in whole))
 
     def _choose_cluster(self) -> Cluster:
         """Returns the cluster to restore. Unless the user has named it, no unread file may be of a later one."""
         cluster = choice.choose_cluster(self.clusters, self.location)
         if isinstance(cluster, Refusal):
             raise Refused(cluster)
-        unread = self._unread(since=cluster[-1].begins_at)
+        # Unread increments of the cluster's own members count as a gap, unless another host has their writes.
+        unread = self._unread(cluster[-1].begins_at, cluster[-1].member_ids)
         if unread and not self.location.label:
             message = f"{unread[0].message}, and it may have later writes than the other files"
             steps = in_order(
@@ -126,10 +129,12 @@ class Bucket:
             raise Refused(unread[0]._replace(message=message, next_step=steps))
         return cluster
 
-    def _unread(self, since: float) -> list[Refusal]:
-        """Returns why directories, and files from this time on, cannot be read."""
-        files = [unread.refusal for unread in self._survey.unread if not 0 < unread.taken_at < since]
-        return [*self._survey.files.unreadable, *files]
+    def _unread(self, since: float = 0, member_ids: t.Container[str] = ()) -> list[Refusal]:
+        """Returns why directories, and files from this time on, cannot be read. Omits these members' increments."""
+        files = [
+            file for file in self._survey.unread if not (0 < file.taken_at < since or file.member_id in member_ids)
+        ]
+        return [*self._survey.files.unreadable, *(file.refusal for file in files)]
 
     def _attempt(self, history: History, backup: Series, until: str, reads_all: bool, stops: bool) -> Selected:
         """Verifies one backup, and bundles the increments that continue it in a new directory."""
@@ -144,12 +149,7 @@ class Bucket:
         read_until = END if reads_all else until
         stems = [series.stem for series in choice.series_to_read(history, backup, read_until)]
         # Damaged increments are evidence of later writes too.
-        stems += [
-            stem
-            for stem in survey.unidentified
-            if stem.rpartition(".")[2] in {*history.member_ids, *member_ids}
-            and time_in_name(os.path.basename(stem)) >= history.begins_at
-        ]
+        stems += survey.unidentified_of({*history.member_ids, *member_ids}, history.begins_at)
         wanted = Wanted(os.path.basename(backup.backup), member_ids, history.cluster_id, backup.taken_at)
         request = Request(snapshot.path, self.location.directory, wanted, until, stops)
         bundle = os.path.join(directory, "increments.tar")
@@ -178,7 +178,7 @@ class Bucket:
 
     def _empty_refusal(self) -> Refusal:
         """Returns the refusal for a directory in which nothing can be read."""
-        unread = self._unread(since=0)
+        unread = self._unread()
         if unread:
             return unread[0]
         return Refusal(
@@ -188,6 +188,11 @@ class Bucket:
                 "Download the bucket again. To use a snapshot with another name, set {} to its file.", option("src")
             ),
         )
+
+
+def _is_damage(refusal: Refusal, backup: Series) -> bool:
+    """Returns whether a backup is damaged. A damaged header looks like a wrong key, but not if the increments fit."""
+    return refusal.code in DAMAGE or (bool(backup.spans) and refusal.code == codes.IDENTITY_UNUSABLE)
 
 
 def _verify_backup(backup: Series, cluster_id: str, directory: str, identity: Identity) -> Snapshot:

@@ -14,7 +14,7 @@ import os
 import typing as t
 
 from ..._core.archive.histories import Series, Span
-from ..._core.archive.increments import Header, time_in_name
+from ..._core.archive.increments import Header, Name, time_in_name
 from ..._core.backup.snapshot_refusals import damaged
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.refusal import Refusal
@@ -38,17 +38,18 @@ _ATTEMPTS = 3
 
 
 class Unread(t.NamedTuple):
-    """Files that may be intact, but cannot be read. `taken_at` is the time in their names."""
+    """Files that may be intact but cannot be read, with the time and any member ID in their names."""
 
     taken_at: float
     refusal: Refusal
+    member_id: str = ""
 
 
 class Survey:
     """The `series` in a directory's files. `work` is a private directory for decrypted copies.
 
-    `damaged` has a message for each damaged file that was read, and `unidentified` the stems of the series of which no
-    increment could be read. Backups from before the Unix time `since` are left out, unless increments describe them.
+    `damaged` has a message for each damaged file that was read. Backups from before the Unix time `since` are left out,
+    unless increments describe them.
     """
 
     def __init__(self, files: BucketFiles, identity: Identity, work: str, since: float = 0) -> None:
@@ -56,9 +57,9 @@ class Survey:
         self.identity = identity
         self.work = work
         self.series: list[Series] = []
-        self.unidentified: list[str] = []
         self.unread: list[Unread] = []
         self.damaged: list[str] = []
+        self._unidentified: dict[str, Name] = {}
         self._failures: list[Refusal] = []
         by_backup: dict[str, list[Series]] = {}
         for stem in sorted(files.increments):
@@ -75,6 +76,11 @@ class Survey:
             elif not 0 < time_in_name(os.path.basename(path)) < since:
                 self._add_backup(path)
         self.series += [series for own in by_backup.values() for series in own if series.stem not in described]
+
+    def unidentified_of(self, member_ids: t.Container[str], since: float) -> list[str]:
+        """Returns the stems of these members' series, from this time on, of which no increment can be read."""
+        named = self._unidentified.items()
+        return [stem for stem, name in named if name.member_id in member_ids and time_in_name(name.backup) >= since]
 
     def increments(self, stems: t.Iterable[str]) -> FoundIncrements:
         """Returns the increments of these series."""
@@ -109,8 +115,9 @@ class Survey:
         spans = tuple(_spans(files, header_of))
         first = next(filter(None, map(header_of, files)), None)
         if first is None:
-            self.unidentified.append(stem)
-            self.unread += [Unread(time_in_name(os.path.basename(stem)), refusal) for refusal in self._failures[:1]]
+            name = files[0].found(stem).name
+            self._unidentified[stem] = name
+            self.unread += [Unread(time_in_name(name.backup), cause, name.member_id) for cause in self._failures[:1]]
             return None
         self.damaged += [refusal.message for refusal in self._failures]
         base = first.base

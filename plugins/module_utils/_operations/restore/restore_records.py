@@ -25,7 +25,8 @@ _FORMAT = StoredFormat(
 
 def record_file(directory: str, record: RestoreRecord) -> dict[str, str]:
     """Returns the path and the JSON content of the file in which a host records a staged restore."""
-    return {"path": f"{directory}/{record['cluster_id']}.json", "content": _FORMAT.encode(record)}
+    fields = {name: value for name, value in record.items() if value != 0}
+    return {"path": f"{directory}/{record['cluster_id']}.json", "content": _FORMAT.encode(fields)}
 
 
 def read_records(directory: str) -> tuple[list[RestoreRecord], list[str]]:
@@ -48,4 +49,5 @@ def _parse_record(fields: Fields) -> RestoreRecord:
         "cluster_id": field(fields, "cluster_id", str),
         "sha256": field(fields, "sha256", str),
         "replay": parse_replay(field(fields, "replay", dict, nullable=True)),
+        "last_index": field(fields, "last_index", int) if "last_index" in fields else 0,
     }

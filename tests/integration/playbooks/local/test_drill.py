@@ -64,7 +64,7 @@ def write(cluster, prefix, hosts):
         host.archive()
 
 
-@pytest.mark.parametrize("version", one_of_each_minor("3.5"))
+@pytest.mark.parametrize("version", one_of_each_minor("3.4"))
 def test_result_has_the_writes_of_all_hosts_and_starts_under_etcdutl(version, tmp_path):
     key = new_key(tmp_path / "identity.txt")
     with Cluster(3, version=version, auth=True, flags={"bcrypt_cost": 4}) as cluster:

@@ -21,8 +21,8 @@ SECONDS = 600
 # A directory is a bucket. The server must not look for updates.
 START = f"""
 mkdir -p /srv/s3/$1
-systemd-run -E MINIO_ROOT_USER={ACCESS_KEY} -E MINIO_ROOT_PASSWORD={SECRET_KEY} -E MINIO_UPDATE=off -E MINIO_BROWSER=off \\
-  -E HOME=/root /usr/local/bin/minio server --address :{PORT} /srv/s3
+systemd-run -E MINIO_ROOT_USER={ACCESS_KEY} -E MINIO_ROOT_PASSWORD={SECRET_KEY} -E MINIO_UPDATE=off \\
+  -E MINIO_BROWSER=off -E HOME=/root /usr/local/bin/minio server --address :{PORT} /srv/s3
 timeout 60 sh -c 'until ss -Htln sport = {PORT} | grep -q .; do sleep 0.2; done'
 """
 

@@ -15,12 +15,13 @@ from datetime import datetime, timedelta, timezone
 
 import pytest
 
-from etcd_testbed import releases, waiting
+from etcd_testbed import Cluster, releases, waiting
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
 from tests.integration.playbooks.recovery.test_undo import as_root
 from tests.support import findings
 from tests.support.age_keys import new_key
+from tests.support.archives import ArchivingHost
 from tests.support.site import Site, hosts_with_systemd
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 from tests.support.variants import sample
@@ -227,6 +228,11 @@ def test_cluster_of_another_tool_is_archived_and_restored(tmp_path):
         assert cluster.get("/orders/1") == "first"
 
         download(cluster, name, tmp_path / "offsite")
+        cluster.delete_prefix("/orders/")
+        directory = str(tmp_path / "offsite")
+        day_two.succeeds(
+            cluster, "restore_keys", restore_from=directory, restore_until=moment, restore_keys="/orders/*"
+        )
         cluster.put("/orders/2", "only in the WAL")
         backup = str(min(tmp_path.glob("offsite/*.db")))
         day_two.succeeds(cluster, "restore", restore_from=backup, restore_until="end", forget="etcd")
@@ -237,3 +243,19 @@ def test_cluster_of_another_tool_is_archived_and_restored(tmp_path):
 
         day_two.succeeds(cluster, "backup", backup_schedule="")
         assert set(cluster.on_all("find /etc /var/lib -name '*etcd-archive*'").values()) == {""}
+
+
+def test_backup_that_nothing_has_followed_is_restored_to_its_end_on_new_hosts(tmp_path):
+    with Cluster(1, version=ETCD_3_6) as cluster:
+        cluster.put("key", "value")
+        backup = ArchivingHost(tmp_path, cluster.connection, cluster.leader.data_dir).back_up()
+    with hosts_with_systemd(tmp_path, "n1") as hosts:
+        site = Site(tmp_path, hosts, tls=False, **from_archive(ETCD_3_6, tmp_path))
+        source = {"restore_from": str(backup), "restore_until": "end"}
+        site.play("restore", "--check", **source)
+        site.play("restore", **source)
+
+        assert (
+            site.shell("n1", f"/opt/etcd/etcdctl --endpoints {site.address('n1')}:2379 get key").split()[1] == "value"
+        )
+        assert site.changes("restore", **{**source, "restore_from": str(backup.parent)}) == []

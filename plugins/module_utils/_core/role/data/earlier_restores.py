@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...backup.point_in_time import Candidate
+from ...backup.point_in_time import END, Candidate
 from ...records.snapshots import EarlierRestores, RestoreRecord, SavedReplay
 from ...refusals import refusal as codes
 from ...refusals import terms
@@ -31,13 +31,12 @@ def records_dir(run: Run) -> str:
 
 def new_record(run: Run) -> RestoreRecord:
     """Returns what a host records about this restore: the new cluster ID, the snapshot's checksum and its origin."""
-    origin = None
-    if run.operation.restores_file and run.source["replay"]:
-        origin = run.source["replay"]["origin"]
+    replay = run.source["replay"] if run.operation.restores_file else None
     return {
         "cluster_id": run.staged_data["cluster_id"],
         "sha256": run.snapshot["snapshot"]["sha256"],
-        "replay": origin,
+        "replay": replay["origin"] if replay else None,
+        "last_index": replay["last_index"] if replay else 0,
     }
 
 
@@ -69,6 +68,23 @@ def _started_clusters(run: Run) -> set[str | None]:
 def is_finished(run: Run, cluster_id: str) -> bool:
     """Returns whether the restored cluster may have accepted writes. The plan then restores no host."""
     return cluster_id in _started_clusters(run)
+
+
+def check_same_end(run: Run, cluster_id: str) -> t.Iterator[Refusal]:
+    """Refuses to report a finished restore to `end` as done if its directory has got later increments since."""
+    selection = run.source.get("selection")
+    if not selection or run.options["restore_until"] != END or codes.LATER_WRITES_EXIST in run.options["accept"]:
+        return
+    records = [record for host in run.everywhere for record in host.logs["earlier"]["records"]]
+    restored = max((record["last_index"] for record in records if record["cluster_id"] == cluster_id), default=0)
+    available = selection["bundle"]["archive"]["last_index"]
+    if 0 < restored < available:
+        yield Refusal(
+            codes.LATER_WRITES_EXIST,
+            f"the cluster was restored up to entry {restored}, but the directory now reaches entry {available}",
+            f"To restore again, and lose the writes since that restore, use -e etcd_cluster_restore_again={available} "
+            f"-e etcd_cluster_forget={run.options['name']}. To keep the cluster as it is, nothing is left to do.",
+        )
 
 
 def is_begun(run: Run, cluster_id: str) -> bool:

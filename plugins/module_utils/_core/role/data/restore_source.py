@@ -77,7 +77,7 @@ def no_snapshot_refusal(run: Run, on_controller: Listing, on_hosts: t.Mapping[st
     path = run.options.get("restore_from")
     if path:
         code = codes.SNAPSHOT_MISSING
-        message = f"{path} exists neither on the controller nor on {', '.join(on_hosts)}"
+        message = f"{path} is neither on the controller, nor a file on {', '.join(on_hosts)}"
     else:
         code = codes.INVALID_VARIABLE
         message = "etcd_cluster_restore_from is not set"
@@ -153,8 +153,9 @@ def _command_for_end(run: Run, source: str) -> str:
     if run.options.get("restore_keys"):
         arguments += extra_variable("restore_keys", run.options["restore_keys"])
     command = shlex.join([*arguments, *extra_variable("restore_from", source), *extra_variable("restore_until", END)])
-    if repeated["omitted"]:
-        return f"{command}\n    # Add these arguments of this run, which may hold secrets: {', '.join(repeated['omitted'])}"
+    omitted = ", ".join(repeated["omitted"])
+    if omitted:
+        return f"{command}\n    # Add these arguments of this run, which may hold secrets: {omitted}"
     return command
 
 

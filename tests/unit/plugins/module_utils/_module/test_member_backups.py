@@ -84,7 +84,7 @@ def test_replay_result_is_stored_beside_other_backups(tmp_path):
 
 @pytest.mark.option("records_dir", "revision_file")
 def test_evidence_of_earlier_restores_is_read(tmp_path):
-    record = {"cluster_id": "c2", "sha256": SHA256, "replay": None}
+    record = {"cluster_id": "c2", "sha256": SHA256, "replay": ORIGIN, "last_index": 9}
     write_tree(tmp_path, {"records/c2.json": record_file("", record)["content"].encode(), "revision": b"77"})
     store_replay(tmp_path / "backups")
     paths = {"directory": tmp_path / "backups", "records_dir": tmp_path / "records"}

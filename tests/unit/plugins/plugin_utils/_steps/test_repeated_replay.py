@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_cluster_id
 
 from tests.support.accepted_codes import all_codes_but
-from tests.support.module_results import REPLAYED, merged, refused
+from tests.support.module_results import ARCHIVE, REPLAYED, merged, refused
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
@@ -64,6 +64,17 @@ def test_a_finished_restore_is_recognized_without_any_file(evidence):
     step = apply(restored(evidence))
     assert step.result["on_host"] is None
     assert (step.calls, step.result["snapshot"]["sha256"], step.result["file"]) == ([], RESULT, "")
+
+
+@pytest.mark.parametrize(
+    ("last_index", "accept", "outcome"),
+    [(15, [], "ok"), (0, [], "ok"), (14, [], "later_writes_exist"), (14, ["later_writes_exist"], "ok")],
+)
+def test_a_finished_restore_is_not_done_if_its_directory_has_grown(last_index, accept, outcome):
+    run = restored(accept=accept)
+    earlier(run)["records"][0]["last_index"] = last_index
+    run.shared["snapshot"]["selection"] = {"bundle": {"archive": ARCHIVE}}
+    assert apply(run).outcome == outcome
 
 
 def test_a_result_that_has_taken_the_place_of_its_backup_is_not_replayed():
@@ -153,4 +164,4 @@ def test_the_result_is_saved_on_one_host_and_recorded_on_each():
     assert file["path"] == "/var/lib/quorum-etcd/etcd.restores/c2.json"
     assert {"path": str(Path(file["path"]).parent)} in recording.args("etcd_host_files")["directories"]
     expected = {"format_version": 1, "cluster_id": "c2", "sha256": snapshot["sha256"], "replay": ORIGIN}
-    assert json.loads(file["content"]) == expected
+    assert json.loads(file["content"]) == {**expected, "last_index": 9}

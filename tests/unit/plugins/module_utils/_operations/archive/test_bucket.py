@@ -231,6 +231,7 @@ def test_restored_cluster_continues_the_history(bucket, inherited):
     assert (bucket.restored(), bucket.selected.snapshot.revision > 10**9) == (inherited, True)
     assert (bucket.restored(START + 65), bucket.selected.last_revision > 10**9) == ("abcd", True)
     assert (bucket.restored("5"), bucket.restored(label="2")) == ("abcde", "abcdefgh")
+    assert bucket.selected.last_revision > 10**9
 
 
 @pytest.mark.parametrize("inherited", ["abcdefgX", "X", ""])
@@ -282,6 +283,15 @@ def test_listing_decrypts_two_increments_of_each_series_and_no_backup(encrypted,
     first_and_last = {encrypted.increments(name)[end] for name in NAMES for end in (0, -1)}
     assert sorted(decrypted) == sorted({*map(str, first_and_last), str(encrypted.increments("n1")[1])})
     assert encrypted.restored() == "abcdefgh"
+
+
+def test_damaged_header_of_any_one_file_is_not_taken_for_another_key(encrypted):
+    for path in list(encrypted.root.glob("*/*")):
+        intact = path.read_bytes()
+        path.write_bytes(intact[:40] + (b"B" if intact[40:41] == b"A" else b"A") + intact[41:])
+
+        assert encrypted.restored() == "abcdefgh", path
+        path.write_bytes(intact)
 
 
 @pytest.mark.parametrize(("seconds", "expected"), [(-1000, "abcdefgh"), (0, "identity_unusable")])
