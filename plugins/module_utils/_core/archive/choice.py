@@ -15,6 +15,7 @@ from ..refusals.advice import Text, advise
 from ..refusals.refusal import Refusal
 from ..state.times import utc_text
 from .histories import Cluster, History, Series
+from .increments import Header
 from .listing import Location
 from .periods import last_saved_index, periods_of
 from .target import target_time
@@ -134,7 +135,8 @@ def _moment_by_other_files(archive: ArchiveData, history: History, backup: Serie
     if backup.taken_at == time:
         return {"index": backup.raft_index, "next_index": backup.raft_index, "uncertain_since": time}
     if time < archive["ends_at"]:
-        return None
+        # The first increment is another host's, which does not say when this backup was finished.
+        return {"index": backup.raft_index, "next_index": archive["last_index"], "uncertain_since": backup.taken_at}
     index = archive["last_index"]
     spans = [span for series in history.series for span in series.spans]
     revisions = {span.revision for span in spans if span.last == index} if archive["count"] else {backup.revision}
@@ -172,6 +174,29 @@ def no_backup_refusal(history: History, until: str, location: Location) -> Refus
         f"{location.directory} has no backup of the cluster {history.label}{before}",
         advise("Download its backups too, or set {} to a time in one of the listed periods.", terms.option("until")),
     )
+
+
+def clocks_differ(index: int, time: float, headers: t.Iterable[Header]) -> Refusal:
+    """Returns the refusal for an entry that one host's clock places before a time, and some of `headers` after it."""
+    first = min((header for header in headers if header.not_before > time), key=lambda header: header.first)
+    return Refusal(
+        codes.WAL_INCOMPLETE,
+        f"the hosts' clocks differ: one selects entry {index}, but the member {first.member_id} has the entries from "
+        f"{first.first} on after {utc_text(time)}",
+        advise(
+            "Choose an earlier time, or leave those entries out with {}.", terms.setting("until", str(first.first - 1))
+        ),
+    )
+
+
+def abandoned_text(history: History, archive: ArchiveData, until: str) -> t.Iterator[str]:
+    """Yields a warning if `end` leaves out higher indexes that only the times in the files show to be abandoned."""
+    beyond = [series for series in history.series if series.backup and series.raft_index > archive["last_index"]]
+    if until == END and not archive["gap"] and any(series.spans for series in beyond):
+        yield (
+            f"{beyond[-1].backup} has later entries, but counts as abandoned, because its member has saved a lower "
+            "index at a later time. If a clock was set back instead, restore that file."
+        )
 
 
 def reason_text(history: History, backup: Series, until: str, archive: ArchiveData) -> str:

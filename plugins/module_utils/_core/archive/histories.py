@@ -11,10 +11,13 @@ from __future__ import annotations
 import typing as t
 
 # A snapshot may have the writes of a few seconds after the time in its name.
-_START_SECONDS = 5
-# Another host's clock may be wrong by a time zone.
+START_SECONDS = 5
+# Another host's clock may be wrong by a time zone. Without increments, no host is sure to be compared with itself.
 _CLOCK_ERROR_SECONDS = 86400
+_CLOCK_ERROR_OF_BACKUPS_SECONDS = 900
 _COMPARED_SERIES = 50
+# A restore raises the revision by a multiple of this.
+RESTORE_BUMP = 1_000_000_000
 
 
 class Span(t.NamedTuple):
@@ -132,11 +135,11 @@ def _starts_again(series: Series, earlier: Series) -> bool:
     if not series.is_after_gap:
         return False
     if series.member_id and earlier.member_id:
-        has_same_clock = series.member_id == earlier.member_id
+        clock_error = 0 if series.member_id == earlier.member_id else _CLOCK_ERROR_SECONDS
     else:
-        has_same_clock = series.directory == earlier.directory
-    latest = series.taken_at if has_same_clock else series.taken_at - _CLOCK_ERROR_SECONDS
-    committed = [(earlier.taken_at + _START_SECONDS, earlier.raft_index, earlier.revision)]
+        clock_error = 0 if series.directory == earlier.directory else _CLOCK_ERROR_OF_BACKUPS_SECONDS
+    latest = series.taken_at - clock_error
+    committed = [(earlier.taken_at + START_SECONDS, earlier.raft_index, earlier.revision)]
     committed += [(span.saved_at, span.last, span.revision) for span in earlier.spans]
     # A database does not store the index of a request that has changed nothing.
     differing = [(time, index) for time, index, revision in committed if not 0 < revision == series.revision]
@@ -152,9 +155,18 @@ def clusters_of(histories: t.Iterable[History], has_data_of: t.Callable[[History
     for history in histories:
         # The time in a backup's name is rounded down.
         ended = [cluster for cluster in clusters if cluster[-1].ends_at < history.begins_at + 1]
-        origins = [cluster for cluster in ended if any(has_data_of(history, earlier) for earlier in reversed(cluster))]
+        replaced = [cluster for cluster in ended if _may_replace(history, cluster[-1])]
+        origins = [cluster for cluster in replaced if any(has_data_of(history, part) for part in reversed(cluster))]
         if len(origins) == 1:
             origins[0].append(history)
         else:
             clusters.append([history])
     return clusters
+
+
+def _may_replace(later: History, earlier: History) -> bool:
+    """Returns whether a history uploads where another did, or begins with its last state. A copy may do neither."""
+    directories = {series.directory for series in earlier.series}
+    if any(series.directory in directories for series in later.series):
+        return True
+    return later.series[0].revision % RESTORE_BUMP >= earlier.last_revision % RESTORE_BUMP

@@ -35,7 +35,8 @@ def listing_text(clusters: t.Sequence[Cluster], location: Location, command: t.C
             lines += ["", *wrap(_title(history, cluster[:position], location.directory)), *_period_lines(history)]
         needs_label = len(clusters) > 1 or location.label
         source = Location(location.directory, cluster[-1].label if needs_label else "")
-        lines += ["", "To restore its latest state:", f"    {command(source.text)}"]
+        if any(series.backup for series in cluster[-1].series):
+            lines += ["", "To restore its latest state:", f"    {command(source.text)}"]
     lines += ["", *wrap("The periods follow from the files' names. Only a restore or a drill verifies every file.")]
     return "\n".join([*lines, ""])
 

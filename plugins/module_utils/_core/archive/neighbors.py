@@ -48,13 +48,15 @@ def find_further(clusters: t.Sequence[Cluster], reach: Reach) -> Further | None:
     if last is history and _last_written_index(history) <= reach.last_index:
         return None
     directory = _common_directory(series.directory for series in (*history.series, *last.series))
+    # A search of the root directory would read the whole file system.
+    directory = directory or max(last.series, key=lambda series: series.last_index).directory
     needs_label = len(clusters) > 1 or last is not cluster[-1]
     return Further(Location(directory, last.label if needs_label else ""), last.ends_at)
 
 
 def _common_directory(directories: t.Iterable[str]) -> str:
     levels = zip(*(directory.split("/") for directory in directories))
-    return "/".join(names[0] for names in itertools.takewhile(lambda names: len(set(names)) == 1, levels)) or "/"
+    return "/".join(names[0] for names in itertools.takewhile(lambda names: len(set(names)) == 1, levels))
 
 
 def _last_written_index(history: History) -> int:

@@ -16,12 +16,16 @@ _EARLIER_INCREMENTS = 20
 
 
 class Wanted(t.NamedTuple):
-    """The backup that is being restored. Without a metadata record, `cluster_id` is empty and `taken_at` is 0."""
+    """The backup that is being restored. Without a metadata record, `cluster_id` is empty and `taken_at` is 0.
+
+    `is_alone` says that the increments are known to be of no other cluster with the same IDs.
+    """
 
     file_name: str
     member_ids: t.Sequence[str]
     cluster_id: str
     taken_at: float
+    is_alone: bool = False
 
 
 class Selection:
@@ -48,6 +52,8 @@ class Selection:
     def first_candidates(self, start: int) -> list[Name]:
         """Returns the increments that may continue the backup, which ends with the entry `start`."""
         candidates = [name for name in self.candidates(start) if name.member_id in self._wanted.member_ids]
+        if self._wanted.is_alone:
+            return sorted(candidates, key=lambda name: not self.is_own(name))
         # A cluster that was created again has the same IDs, and its first backup may have the same content.
         if any(self.is_own(names[0]) for names in self._series.values()):
             return [name for name in candidates if self.is_own(name)]

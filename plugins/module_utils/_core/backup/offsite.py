@@ -14,13 +14,18 @@ from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 
 _CONFIG_OPTION = re.compile(r"--config(?:-?file)?=(/[^{]*)")
+# The paths in their arguments are in another file system, or are read by another user.
+_LAUNCHERS = ("ssh", "docker", "podman", "nerdctl", "chroot", "nsenter", "sudo")
 
 
 def required_files(command: t.Sequence[str]) -> list[str]:
     """Returns the command's program, followed by its configuration files. Its other arguments may be secret."""
+    if command[0].rpartition("/")[2] in _LAUNCHERS:
+        return [command[0]]
     joined = (f"{option}={value}" for option, value in zip(command, command[1:]) if "=" not in option)
     matches = map(_CONFIG_OPTION.fullmatch, (*command[1:], *joined))
-    return [command[0], *(match[1] for match in matches if match)]
+    # For rclone, that name means no file.
+    return [command[0], *(match[1] for match in matches if match and not match[1].endswith("/notfound"))]
 
 
 def unusable(host: str, problem: str, user: str, group: str) -> Refusal:

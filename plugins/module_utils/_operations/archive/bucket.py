@@ -12,10 +12,11 @@ import typing as t
 
 from ..._core.archive import choice
 from ..._core.archive.histories import Cluster, History, Series, clusters_of, histories_of
-from ..._core.archive.increments import time_in_name
+from ..._core.archive.increments import Header, time_in_name
 from ..._core.archive.listing import Location
 from ..._core.archive.neighbors import Further, Reach, find_further
 from ..._core.archive.selection import Wanted
+from ..._core.archive.target import target_time
 from ..._core.backup.point_in_time import END
 from ..._core.backup.snapshots import Snapshot
 from ..._core.records.snapshots import ArchiveData
@@ -34,6 +35,7 @@ from ..host.atomic import remove_tree
 from .bucket_files import BucketFiles
 from .collect import Request, collect_among
 from .descent import has_data_of
+from .found_increments import FoundIncrements
 from .survey import DAMAGE, Survey
 
 # Each reads a backup and up to a day's increments.
@@ -110,9 +112,11 @@ class Bucket:
                 break
         if not attempts:
             raise Refused(refusal)
+        best = self._keep_best(attempts, until)
+        self._skipped += choice.abandoned_text(history, best.archive, until)
         # A label leaves out later restores, but their clients have seen higher revisions.
         whole = next(parts for parts in self.clusters if parts[0] is cluster[0])
-        return self._keep_best(attempts, until)._replace(last_revision=max(part.last_revision for part in whole))
+        return best._replace(last_revision=max(part.last_revision for part in whole))
 
     def _choose_cluster(self) -> Cluster:
         """Returns the cluster to restore. Unless the user has named it, no unread file may be of a later one."""
@@ -150,12 +154,13 @@ class Bucket:
         stems = [series.stem for series in choice.series_to_read(history, backup, read_until)]
         # Damaged increments are evidence of later writes too.
         stems += survey.unidentified_of({*history.member_ids, *member_ids}, history.begins_at)
-        wanted = Wanted(os.path.basename(backup.backup), member_ids, history.cluster_id, backup.taken_at)
+        wanted = Wanted(os.path.basename(backup.backup), member_ids, history.cluster_id, backup.taken_at, is_alone=True)
         request = Request(snapshot.path, self.location.directory, wanted, until, stops)
         bundle = os.path.join(directory, "increments.tar")
         found = survey.increments(dict.fromkeys(stems))
         archive = choice.settle(collect_among(found, request, bundle), history, backup, until)
         survey.damaged += found.problems.values()
+        _require_same_clocks(found, archive, backup, until)
         reason = choice.reason_text(history, backup, until, archive)
         return Selected(backup.backup, snapshot, backup.raft_index, bundle, archive, reason)
 
@@ -188,6 +193,24 @@ class Bucket:
                 "Download the bucket again. To use a snapshot with another name, set {} to its file.", option("src")
             ),
         )
+
+
+def _require_same_clocks(found: FoundIncrements, archive: ArchiveData, backup: Series, until: str) -> None:
+    """Raises Refused if any host's increments show that the entry which a time selects was written after that time."""
+    time = target_time(until)
+    if time is None or archive["moment"] is None or backup.taken_at == time:
+        return
+    index = archive["moment"]["index"]
+    names = [name for name in found.paths if name.first <= index and name.last >= backup.raft_index]
+    around = (header for name in names if name.has_entry(index) for header in found.headers(name))
+    holders = (header for header in around if header.not_before > time and _first_write(found, header) <= index)
+    if any(holders):
+        raise Refused(choice.clocks_differ(index, time, [header for name in names for header in found.headers(name)]))
+
+
+def _first_write(found: FoundIncrements, header: Header) -> int:
+    with found.open_copy(header) as increment:
+        return int(next(increment.entries())["Index"])
 
 
 def _is_damage(refusal: Refusal, backup: Series) -> bool:

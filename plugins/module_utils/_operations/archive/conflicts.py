@@ -62,7 +62,8 @@ class Conflicts:
         if chain.headers:
             # A member saves its entries in order.
             is_of_member = any(used.member_id == header.member_id for used in chain.headers)
-            return is_of_member and header.not_after > chain.timeline.ends_at
+            is_newer = header.not_after > chain.timeline.ends_at
+            return is_newer and (is_of_member or not chain.has_terms_of_backup(header))
         if header.last > chain.start:
             meets_backup = header.first <= (chain.start + 1 if header.previous_digest else chain.start)
             return meets_backup and not chain.continues_backup(header)

@@ -8,10 +8,9 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ..._core.archive.histories import History, Series
+from ..._core.archive.histories import RESTORE_BUMP, History, Series
 from ..._core.backup.checkpoints import Changes, Version
 from ..._formats.bbolt.key_history import sample_history
-from ..._formats.raft.bootstrap_files import BUMP
 from ..cluster.exceptions import Refused
 from ..data.checkpoints import read_changes, read_checkpoint
 from ..data.database_file import open_database
@@ -25,9 +24,14 @@ _UNREADABLE = (Refused, OSError, ValueError)
 def has_data_of(survey: Survey, later: History, earlier: History) -> bool:
     """Returns whether the last write that a restored history has from before its restore is in the `earlier` one.
 
-    Reads nothing unless the revision or the Raft index shows a restore.
+    Reads nothing unless the revision or the Raft index shows a restore. Needs no proof if expiry has left only some
+    increments of the earlier history.
     """
-    restored = [series for series in later.series if series.backup and max(series.raft_index, series.revision) > BUMP]
+    restored = [
+        series for series in later.series if series.backup and max(series.raft_index, series.revision) > RESTORE_BUMP
+    ]
+    if restored and not any(series.backup for series in earlier.series):
+        return True
     for series in restored[:_ATTEMPTS]:
         with contextlib.suppress(*_UNREADABLE):
             with survey.plain_backup(series.backup) as path:
@@ -42,7 +46,7 @@ def _last_inherited_put(path: str, limit: int) -> Version | None:
     if checkpoint is None:
         raise ValueError("the backup is damaged")
     with open_database(path) as (read_at, _size, _in_use):
-        records = sample_history(read_at, max(0, min(limit, checkpoint.revision - BUMP))).records
+        records = sample_history(read_at, max(0, min(limit, checkpoint.revision - RESTORE_BUMP))).records
     # The record that an earlier restore has written to raise the revision has no version.
     versions = (version for key, _digest in records for version in _versions_at(path, int(key[:16], 16)))
     return next(versions, None)

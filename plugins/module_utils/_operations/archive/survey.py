@@ -13,7 +13,7 @@ import contextlib
 import os
 import typing as t
 
-from ..._core.archive.histories import Series, Span
+from ..._core.archive.histories import START_SECONDS, Series, Span
 from ..._core.archive.increments import Header, Name, time_in_name
 from ..._core.backup.snapshot_refusals import damaged
 from ..._core.refusals import refusal as codes
@@ -23,7 +23,7 @@ from ..._core.state.times import utc_text
 from ..backup.age import is_encrypted
 from ..backup.catalog import identify_backup
 from ..backup.encrypted import Identity, decrypt_into
-from ..backup.verification import path_error
+from ..backup.verification import path_error, verify_checksum
 from ..cluster.exceptions import Refused
 from ..data.database_file import read_database_file
 from ..host.atomic import remove_tree
@@ -179,7 +179,10 @@ class Survey:
             revision = record.revision
             member_ids = [member.member_id for member in record.members or ()]
         else:
-            with self.plain_backup(path) as plain, open(plain, "rb"):
+            with self.plain_backup(path) as plain:
+                # age has authenticated a decrypted file.
+                if plain == path and not record:
+                    verify_checksum(path)
                 content = read_database_file(plain)
             if not (content and content.members):
                 raise Refused(damaged(path, "its members cannot be read"))
@@ -192,7 +195,7 @@ class Survey:
             directory=os.path.dirname(path),
             name=utc_text(taken_at).replace(":", "-"),
             taken_at=taken_at,
-            finished_at=taken_at + 1,
+            finished_at=taken_at + START_SECONDS,
             raft_index=index,
             revision=revision or 0,
             cluster_id=(record and record.cluster_id) or "",

@@ -58,6 +58,14 @@ def read_snapshot(path: str) -> Snapshot:
         raise path_error(path, error) from error
 
 
+def verify_checksum(path: str) -> None:
+    """Verifies only the checksum of a snapshot file. Raises Refused and OSError."""
+    with open(path, "rb") as file:
+        size = os.fstat(file.fileno()).st_size
+        _require_checksum(path, size, _read_meta(path, file.fileno(), size))
+        _verify_checksum(path, file, size)
+
+
 def verify_contents(path: str, descriptor: int, checksum: str) -> Snapshot:
     """Verifies every page and record of a snapshot whose checksum is known to be correct. Raises Refused."""
     return _with_record(_verify_and_describe(path, descriptor)._replace(sha256=checksum))

@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive import choice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.histories import History, Series, Span
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.listing import Location, listing_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.neighbors import Reach, find_further
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.periods import periods_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 
@@ -71,8 +72,8 @@ def test_later_increments_are_a_gap_whatever_their_times_say():
     assert (bool(archive["gap"]), archive["known_index"]) == (True, 20)
 
 
-@pytest.mark.parametrize("time", [900, 3000])
-def test_time_that_the_increments_do_not_cover_selects_no_entry(time):
+def test_time_that_the_increments_do_not_cover_selects_no_entry():
+    time = 3000
     backup = series(800, 8, (9, 15, 2000))
     archive = choice.settle(ARCHIVE, History("c1", [backup, series(4000, 30)]), backup, utc_text(time))
 
@@ -84,3 +85,9 @@ def test_series_after_the_target_are_not_read(until, starts):
     found = [series(100 * day, 10 * day, (10 * day + 1, 10 * day + 9, 100 * day + 50)) for day in range(1, 5)]
 
     assert [one.taken_at for one in choice.series_to_read(History("c1", found), found[1], until)] == starts
+
+
+def test_directories_without_a_common_one_do_not_lead_to_the_root():
+    found = [series(100, 5)._replace(directory="/a"), series(200, 9)._replace(directory="/b")]
+
+    assert find_further([[History("c1", found)]], Reach("/a/monday.db", ["1"], 5, False)).location == Location("/b")

@@ -42,6 +42,20 @@ def with_early_death(bucket):
     return bucket
 
 
+def live(bucket, draw, after_write=tuple):
+    """Makes random writes, and runs the jobs of random hosts."""
+    bucket.back_up()
+    letters = iter(map(chr, range(0x100, 0x200)))
+    for _step in range(10):
+        names = draw.sample(NAMES, draw.randint(1, 2))
+        if draw.random() < 0.3:
+            bucket.back_up(*names)
+        else:
+            bucket.write("".join(draw.choice([".", next(letters)]) for _write in range(3)))
+            after_write()
+            bucket.save("", *names)
+
+
 def ranges(bucket):
     ((history,),) = bucket.open().clusters
     return [(period.first_index, period.last_index) for period in periods_of(history)]
@@ -248,6 +262,117 @@ def test_copy_that_runs_beside_the_original_is_another_cluster(bucket):
     assert bucket.restored() == "ambiguous_source"
 
 
+@pytest.mark.parametrize(("inherited", "expected"), [("abcd", "ambiguous_source"), ("abcdefgh", "abcdefgh")])
+def test_restore_into_other_directories_continues_only_the_last_state(bucket, inherited, expected):
+    bucket.add_backup(inherited, "staging", is_restored=True)
+
+    assert bucket.restored() == expected
+
+
+def test_last_increments_of_an_expired_history_do_not_block_its_successor(bucket):
+    for path in (*bucket.backups(), *(bucket.increments(name)[0] for name in NAMES)):
+        path.unlink()
+    bucket.add_backup("abc", "n1", is_restored=True)
+
+    assert bucket.restored() == "abc"
+
+
+def test_cluster_that_was_deployed_again_under_other_host_names_is_another_cluster(tmp_path, monkeypatch):
+    bucket = ScriptedBucket(tmp_path, monkeypatch)
+    bucket.add_backup("abcdefgh", "n1")
+    bucket.now += 3600
+    bucket.add_backup("X", "m1")
+
+    assert bucket.restored() == "ambiguous_source"
+
+
+def test_changed_member_id_in_a_plain_backup_is_damage(tmp_path, monkeypatch):
+    bucket = ScriptedBucket(tmp_path, monkeypatch)
+    bucket.add_backup("ab")
+    latest = bucket.add_backup("abc")
+    latest.write_bytes(latest.read_bytes().replace(b'7{"id":7', b'8{"id":8'))
+
+    assert (bucket.restored(), len(bucket.warnings)) == ("ab", 1)
+
+
+def test_slow_clock_does_not_bring_later_writes(tmp_path, monkeypatch):
+    bucket = ScriptedBucket(tmp_path, monkeypatch)
+    bucket.skews["n1"] = -200
+    bucket.back_up()
+    bucket.now += 1000
+    bucket.save("cd")
+    moment = bucket.now
+    bucket.save("")
+    bucket.save("ef")
+    bucket.back_up("n1")
+    bucket.save("gh")
+    bucket.now += 1000
+    bucket.save("ij")
+
+    assert bucket.restored(moment) == "wal_incomplete"
+    assert "-e etcd_cluster_restore_until=4" in playbook_step(bucket.refusal)
+
+
+def test_backup_that_only_a_clock_shows_to_be_abandoned_is_named(bucket):
+    bucket.skews = dict.fromkeys(NAMES, 7200)
+    bucket.back_up()
+    bucket.save("i")
+    bucket.skews = {}
+    bucket.write("jk")
+    before = set(bucket.increments())
+    bucket.back_up("n2")
+    bucket.save("", "n2")
+    for path in set(bucket.increments()) - before:
+        path.unlink()
+    bucket.save("l", "n2")
+    (latest,) = set(bucket.increments()) - before
+
+    assert bucket.restored() == "abcdefghi"
+    assert [latest.name[:20] in warning for warning in bucket.warnings] == [True]
+
+
+def test_other_host_continues_a_backup_whose_first_increment_is_lost(tmp_path, monkeypatch):
+    bucket = ScriptedBucket(tmp_path, monkeypatch)
+    bucket.back_up()
+    bucket.save("cd")
+    bucket.save("ef")
+    for path in (*bucket.backups("n[12]"), bucket.increments("n3")[0]):
+        path.unlink()
+
+    assert bucket.restored() == "abcdef"
+
+
+def test_abandoned_history_of_a_host_that_stays_down_is_not_restored(bucket):
+    bucket.save("")
+    machines = {name: host.snapshot_machine() for name, host in bucket.hosts.items()}
+    bucket.save("ijkl")
+    bucket.back_up("n2")
+    bucket.save("mn")
+    for name, host in bucket.hosts.items():
+        host.revert(machines[name])
+        host.restart()
+    bucket.save("I", "n1", "n3")
+
+    assert bucket.restored() == "abcdefghI"
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_random_bucket_restores_its_listed_times_without_later_writes(tmp_path, monkeypatch, seed):
+    draw = random.Random(seed)
+    bucket = ScriptedBucket(tmp_path, monkeypatch)
+    states = [(0, "ab")]
+    live(bucket, draw, lambda: states.append((bucket.now, values_in(bucket.entries))))
+    files = [*bucket.backups(), *bucket.increments()]
+    for path in draw.sample(files, len(files) // 4):
+        path.unlink()
+    ((history,),) = bucket.open().clusters
+
+    for period in periods_of(history):
+        for moment in range(int(period.begins_at), int(period.ends_at) + 1, 15):
+            written = [values for time, values in states if time <= moment][-1]
+            assert written.startswith(bucket.restored(moment)), moment - START
+
+
 @pytest.mark.parametrize("backs_up", [False, True])
 def test_history_after_a_return_to_a_machine_snapshot_is_restored(bucket, backs_up):
     bucket.save("")
@@ -323,14 +448,7 @@ def test_unreadable_directory_is_not_absent(bucket, monkeypatch):
 def test_random_bucket_restores_all_that_its_intact_files_reach_or_shows_a_gap(tmp_path, monkeypatch, seed):
     draw = random.Random(seed)
     bucket = ScriptedBucket(tmp_path, monkeypatch)
-    bucket.back_up()
-    letters = iter(map(chr, range(0x100, 0x200)))
-    for _step in range(10):
-        names = draw.sample(NAMES, draw.randint(1, 2))
-        if draw.random() < 0.3:
-            bucket.back_up(*names)
-        else:
-            bucket.save("".join(draw.choice([".", next(letters)]) for _write in range(3)), *names)
+    live(bucket, draw)
     files = [*bucket.backups(), *bucket.increments()]
     lost = draw.sample(files, draw.randint(0, len(files) // 3))
     names = [parse_name(path.name) for path in bucket.increments() if path not in lost]
