@@ -250,7 +250,7 @@ def test_backup_that_nothing_has_followed_is_restored_to_its_end_on_new_hosts(tm
         cluster.put("key", "value")
         backup = ArchivingHost(tmp_path, cluster.connection, cluster.leader.data_dir).back_up()
     with hosts_with_systemd(tmp_path, "n1") as hosts:
-        site = Site(tmp_path, hosts, tls=False, **from_archive(ETCD_3_6, tmp_path))
+        site = Site(tmp_path, hosts, tls=False, allow_plaintext=True, **from_archive(ETCD_3_6, tmp_path))
         source = {"restore_from": str(backup), "restore_until": "end"}
         site.play("restore", "--check", **source)
         site.play("restore", **source)
