@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import shutil
+import time
 
 import pytest
 
@@ -53,6 +54,8 @@ class Machines:
         for host in self.hosts if with_jobs else ():
             shutil.rmtree(host.folder)
             host.folder.with_suffix(".snapshot").rename(host.folder)
+        # A backup is named after its second, and must not replace the off-site copy of one that the host has lost.
+        time.sleep(1)
         for member in self.cluster.members:
             member.restart(wait=False)
         self.cluster.wait_healthy()
