@@ -1,5 +1,5 @@
 ---
-# Lists the deletions since a backup, or copies keys into the running cluster. See docs/guides/restore-keys.md.
+# Lists deletions, or copies keys into the running cluster. See docs/guides/restore-keys.md.
 - name: Restore keys in the etcd cluster
   hosts: "{{ etcd_cluster__play_hosts }}"
   vars_files: [common/vars.yml]

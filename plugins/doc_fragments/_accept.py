@@ -18,6 +18,7 @@ options:
     type: list
     elements: str
     choices:
+      - allocation_conflict
       - already_restored
       - another_learner
       - below_min_fault_tolerance

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_keys
-short_description: "Internal: Copy selected keys from a backup into the running cluster"
+short_description: "Internal: Find deleted keys, and copy them from a backup into the running cluster"
 version_added: 0.5.0
 description:
   - This module is private to the role P(quorum.etcd.etcd_cluster#role), and can change in any release.
@@ -21,13 +21,15 @@ extends_documentation_fragment:
 options:
   state:
     description:
+      - V(saved) takes a snapshot, which is fetched to O(dest). It does so in check mode too.
+      - V(searched) lists the deletions in a database's own history.
       - V(planned) compares the selected keys with the cluster, and saves the necessary writes in a temporary file.
       - V(written) applies such a file, and reads the keys again some seconds later.
     type: str
-    choices: [planned, written]
+    choices: [saved, searched, planned, written]
     required: true
   path:
-    description: For V(planned), a database on the host. For V(written), the file with the planned writes.
+    description: A database on the host. For V(written), the file with the planned writes.
     type: path
   sha256:
     description: The checksum with which the database was verified.
@@ -36,6 +38,19 @@ options:
     description: The keys to select from the database.
     type: list
     elements: str
+  revision:
+    description: The revision of the database at which the keys are selected. By default, its last one.
+    type: int
+    version_added: 0.7.0
+  dest:
+    description: The path on the controller to which the action plugin fetches the snapshot.
+    type: path
+    version_added: 0.7.0
+  stall_timeout:
+    description: The seconds for which a member may send no data of the snapshot.
+    type: float
+    default: 60
+    version_added: 0.7.0
   src:
     description: The keys that the controller has selected, instead of a database.
     type: path
@@ -77,7 +92,24 @@ RETURN = r"""
 outcomes:
   description: The number of keys and some of their names, for each outcome.
   type: dict
-  returned: success
+  returned: when O(state=planned) or O(state=written)
+conflicts:
+  description: The allocated values, such as cluster IPs, that restored Kubernetes objects share with other objects.
+  type: list
+  elements: dict
+  returned: with RV(outcomes)
+found:
+  description: The groups of deletions in the history, its range of revisions, and the writes to the selected keys.
+  type: dict
+  returned: when O(state=searched)
+snapshot:
+  description: As in M(quorum.etcd.etcd_snapshot).
+  type: dict
+  returned: when O(state=saved)
+staged_size:
+  description: The size of the file to fetch.
+  type: int
+  returned: when O(state=saved)
 owned:
   description: The planned Kubernetes objects that may have owners, and the holders of kube-controller-manager's lease.
   type: list

@@ -22,6 +22,7 @@ NOTHING_FOUND = {
     "collectors": [],
     "times": {},
 }
+EMPTY_HISTORY = {**NOTHING_FOUND, "first_revision": 1, "last_revision": 1, "begins_at": 0}
 BUNDLE = "/staging/increments/etcd-backup.db"
 ARCHIVE = {
     "sha256": "b" * 64,
@@ -42,6 +43,7 @@ ARCHIVE = {
 }
 _COMPARED = {"changed": False, "difference": "", "gap": "", "history": {"compacted": 0, "records": [], "creation": ""}}
 PLANNED_WRITES = "/staging/keys/etcd-backup.db"
+_KEYS = {"outcomes": {}, "conflicts": []}
 _CHANGED = {"changed": True}
 # The results that are not recorded: of Ansible's modules, of host_copy, which wraps one of them, and of the modules
 # that the recorded playbooks do not call.
@@ -71,8 +73,9 @@ WRITTEN = {
     "member_data keep_as": {"changed": False, "kept": [], "diff": {}},
     "member_data remove_leftovers": {"changed": False, "disks": [], "diff": {}},
     "member_service dependents_recorded": {"changed": False},
-    "member_keys planned": {"changed": False, "outcomes": {}, "owned": [], "managers": {}, "staged": PLANNED_WRITES},
-    "member_keys written": {"changed": True, "outcomes": {}},
+    "member_keys planned": {**_KEYS, "changed": False, "owned": [], "managers": {}, "staged": PLANNED_WRITES},
+    "member_keys searched": {"changed": False, "found": EMPTY_HISTORY},
+    "member_keys written": {**_KEYS, "changed": True},
     "member_replay": {"changed": False, "logs": []},
     "member_replay applied": {"changed": False, "staged": REPLAYED, "verified_index": 20},
     "member_replay collected": {"changed": False, "archive": ARCHIVE, "staged": BUNDLE},

@@ -39,8 +39,8 @@ def play_in_shell(site: Site, playbook: str, *options: str, **variables: Any) ->
     return run_in_shell(site, shlex.join(["ansible-playbook", *site.arguments(playbook, *options, **variables)]))
 
 
-def undo_commands(output: str) -> list[str]:
-    """Returns the restore commands that a printed list of deletions offers, in order."""
-    commands = re.findall(r"^ +(ansible-playbook .*restore_until.*restore_keys.*)$", output, re.MULTILINE)
+def undo_commands(output: str, target: str = "restore_until") -> list[str]:
+    """Returns the printed restore commands that set the variable `target`, in order."""
+    commands = re.findall(rf"^ +(ansible-playbook .*{target}.*restore_keys.*)$", output, re.MULTILINE)
     assert commands, output
     return commands

@@ -15,6 +15,11 @@ def read_values(keys: t.Iterable[bytes]) -> Fields:
     return {"success": [{"request_range": {"key": key}} for key in keys]}
 
 
+def read_range(start: bytes, end: bytes, limit: int) -> Fields:
+    """Returns a transaction that reads up to `limit` keys of a range with their values."""
+    return {"success": [{"request_range": {"key": start, "range_end": end, "limit": limit}}]}
+
+
 def read_at_revision(key: bytes, revision: int) -> Fields:
     """Returns a transaction that reads a key at a revision, without its value."""
     return {"success": [{"request_range": {"key": key, "revision": revision, "keys_only": True}}]}

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the metadata of stored Kubernetes objects, which are Protobuf, JSON or encrypted."""
+"""Reads stored Kubernetes objects, which are Protobuf, JSON or encrypted."""
 
 from __future__ import annotations
 
@@ -19,6 +19,11 @@ _UNREADABLE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
 def is_object(value: bytes) -> bool:
     """Returns whether the value is a built-in (Protobuf) or an encrypted Kubernetes object."""
     return value.startswith((_PROTOBUF, _ENCRYPTED))
+
+
+def may_contain_object(record: bytes) -> bool:
+    """Returns whether `is_object` may be true of the value in an encoded record. This is faster than decoding it."""
+    return _PROTOBUF in record or _ENCRYPTED in record
 
 
 def is_encrypted(value: bytes) -> bool:
@@ -51,6 +56,27 @@ def lease_holder(value: bytes) -> str:
         return str(_decode(value, "KubernetesLeaseEnvelope")["spec"]["holderIdentity"] or "")
     except _UNREADABLE:
         return ""
+
+
+def lease_renewal(value: bytes) -> int:
+    """Returns the Unix time at which a Protobuf Lease was renewed, or 0 if it cannot be read."""
+    try:
+        return int(_decode(value, "KubernetesLeaseEnvelope")["spec"]["renewTime"]["seconds"])
+    except _UNREADABLE:
+        return 0
+
+
+def read_object(value: bytes, kind: str) -> Fields | None:
+    """Returns the fields of an object, or None if it is encrypted or unreadable.
+
+    From Protobuf, it reads the fields of the message `kind`. Without a kind, it reads only JSON.
+    """
+    try:
+        if value.startswith(_PROTOBUF):
+            return decode(kind, decode("KubernetesUnknown", value[len(_PROTOBUF) :])["raw"])
+        return dict(json.loads(value))
+    except _UNREADABLE:
+        return None
 
 
 def _may_be_json_object(value: bytes) -> bool:

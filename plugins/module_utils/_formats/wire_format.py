@@ -305,7 +305,40 @@ MESSAGES: dict[str, dict[str, Field]] = {
     # k8s.io/api coordination/v1/generated.proto
     "KubernetesLeaseEnvelope": {"raw": Field(2, "KubernetesLease")},
     "KubernetesLease": {"spec": Field(2, "KubernetesLeaseSpec")},
-    "KubernetesLeaseSpec": {"holderIdentity": Field(1, STRING)},
+    "KubernetesLeaseSpec": {"holderIdentity": Field(1, STRING), "renewTime": Field(4, "KubernetesTime")},
+    "KubernetesTime": {"seconds": Field(1, INT64)},
+    # The fields with allocated values (k8s.io/api core/v1, networking/v1, and resource/v1alpha3 to v1).
+    "KubernetesUnknown": {"raw": Field(2, BYTES)},
+    "Service": {"spec": Field(2, "ServiceSpec")},
+    "ServiceSpec": {
+        "ports": Field(1, "ServicePort", repeated=True),
+        "clusterIP": Field(3, STRING),
+        "healthCheckNodePort": Field(12, INT64),
+        "clusterIPs": Field(18, STRING, repeated=True),
+    },
+    "ServicePort": {"nodePort": Field(5, INT64)},
+    "IPAddress": {"spec": Field(2, "IPAddressSpec")},
+    "IPAddressSpec": {"parentRef": Field(1, "ParentReference")},
+    "ParentReference": {"resource": Field(2, STRING), "namespace": Field(3, STRING), "name": Field(4, STRING)},
+    "Node": {"spec": Field(2, "NodeSpec")},
+    "NodeSpec": {"podCIDR": Field(1, STRING), "podCIDRs": Field(7, STRING, repeated=True)},
+    "PersistentVolume": {"spec": Field(2, "PersistentVolumeSpec"), "status": Field(3, "PersistentVolumeStatus")},
+    "PersistentVolumeSpec": {"claimRef": Field(4, "ObjectReference")},
+    "PersistentVolumeStatus": {"phase": Field(1, STRING)},
+    "ObjectReference": {"namespace": Field(2, STRING), "name": Field(3, STRING)},
+    "PersistentVolumeClaim": {"spec": Field(2, "PersistentVolumeClaimSpec")},
+    "PersistentVolumeClaimSpec": {"volumeName": Field(3, STRING)},
+    "ResourceClaim": {"status": Field(3, "ResourceClaimStatus")},
+    "ResourceClaimStatus": {"allocation": Field(1, "AllocationResult")},
+    "AllocationResult": {"devices": Field(1, "DeviceAllocationResult")},
+    "DeviceAllocationResult": {"results": Field(1, "DeviceRequestAllocationResult", repeated=True)},
+    "DeviceRequestAllocationResult": {
+        "driver": Field(2, STRING),
+        "pool": Field(3, STRING),
+        "device": Field(4, STRING),
+        "adminAccess": Field(5, BOOL),
+        "shareID": Field(9, STRING),
+    },
 }
 
 

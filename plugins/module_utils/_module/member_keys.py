@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_keys: copies selected keys from a backup into the running cluster."""
+"""member_keys: saves and searches the history of the keys, and copies selected keys into the running cluster."""
 
 from __future__ import annotations
 
@@ -11,16 +11,21 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from .._client.errors import EtcdError
+from .._core.backup.snapshots import Snapshot
 from .._core.keys import restore as rules
 from .._core.refusals.refusal import KEYS_DIFFER, Check, Refusal, run_checks
-from .._operations.backup.staging import make_room, remove_abandoned
+from .._operations.backup.snapshot import take_snapshot
+from .._operations.backup.snapshot_records import snapshot_data
+from .._operations.backup.staging import give_to_owner, make_room, remove_abandoned
 from .._operations.backup.verification import path_error, require_unchanged
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.unauthenticated import with_metrics
+from .._operations.keys.conflicts import ConflictSearch
+from .._operations.keys.history import search_history
 from .._operations.keys.keyspace import Keyspace
 from .._operations.keys.kubernetes import PlanReview, layout_of
-from .._operations.keys.recheck import count_gone, settling_seconds
+from .._operations.keys.recheck import count_gone, find_new_conflicts, settling_seconds
 from .._operations.keys.restore import Writer, plan_writes
 from .._operations.keys.selection import select_keys
 from .._operations.keys.spool import read_records
@@ -33,23 +38,31 @@ Params = t.Mapping[str, t.Any]
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "required": True, "choices": ["planned", "written"]},
+            "state": {"type": "str", "required": True, "choices": ["saved", "searched", "planned", "written"]},
             "path": {"type": "path"},
             "sha256": {"type": "str"},
             "patterns": {"type": "list", "elements": "str"},
+            "revision": {"type": "int"},
             "source": {"type": "dict"},
             "managers": {"type": "dict", "default": {}},
             "quota": {"type": "int", "default": 0},
             "backup_revision": {"type": "int"},
             "wait_timeout": {"type": "float", "default": 120.0},
+            "stall_timeout": {"type": "float", "default": 60.0},
             "src": {"type": "path"},
+            "dest": {"type": "path"},
             "keep_staged": {"type": "bool", "default": False},
             "staging": {"type": "path"},
             "staging_size": {"type": "int"},
             **ACCEPT,
             **CONNECTION,
         },
-        required_if=[("state", "planned", ("source",)), ("state", "written", ("path",))],
+        required_if=[
+            ("state", "saved", ("dest",)),
+            ("state", "searched", ("path",)),
+            ("state", "planned", ("source",)),
+            ("state", "written", ("path",)),
+        ],
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
@@ -57,18 +70,32 @@ def main() -> None:
 
 
 def _run_operation(params: Params, check_mode: bool) -> Result:
-    """Plans or writes the keys, as `state` requests. With `staging_size`, only checks the space for an upload."""
+    """Runs the operation that `state` names. With `staging_size`, only checks the space for an upload."""
     try:
         if params["staging_size"]:
             # The plan is a second file.
             make_room(params["staging"], 2 * params["staging_size"])
             return {}
+        if params["state"] == "searched":
+            return {"found": search_history(params["path"], params["patterns"] or (), params["revision"])}
         with EndpointPool(connection_of(params)) as pool:
+            if params["state"] == "saved":
+                return _stage_snapshot(params, pool)
             if params["state"] == "planned":
                 return _plan_key_restore(params, pool)
             return _write_keys(params, pool, check_mode)
     except OSError as error:
         raise path_error(params["path"] or params["staging"], error) from error
+
+
+def _stage_snapshot(params: Params, pool: EndpointPool) -> Result:
+    """Saves a snapshot of the cluster in the file `staging`, from where the action plugin fetches it."""
+    staging = params["staging"]
+    remove_abandoned(staging)
+    taken = take_snapshot(pool, staging, params["stall_timeout"], check_mode=False)
+    snapshot = t.cast(Snapshot, taken.snapshot)
+    give_to_owner(staging, os.path.dirname(staging))
+    return {"snapshot": snapshot_data(snapshot), "staged_size": snapshot.size, "warnings": list(taken.warnings)}
 
 
 def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
@@ -81,7 +108,7 @@ def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
     managers = params["managers"]
     if params["path"]:
         remove_abandoned(staging)
-        warnings, managers = select_keys(params["path"], params["patterns"], staging)
+        warnings, managers = select_keys(params["path"], params["patterns"], staging, params["revision"])
     if params["sha256"]:
         require_unchanged(params["path"], params["sha256"], params["path"])
     keyspace = Keyspace(pool, params["wait_timeout"])
@@ -89,12 +116,15 @@ def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
     warnings += _run_check(params, lambda: rules.check_source(rules.Source(**params["source"]), cluster))
     warnings += _run_check(params, lambda: rules.check_alarms(cluster))
     review = PlanReview(keyspace.read, managers)
-    outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", KEYS_DIFFER in params["accept"], review)
+    conflicts = ConflictSearch(keyspace, layout_of(managers))
+    may_overwrite = KEYS_DIFFER in params["accept"]
+    outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", may_overwrite, (conflicts, review))
     warnings += _run_check(params, review.check_containers)
     warnings += review.warnings()
     warnings += _run_check(params, lambda: rules.check_quota(cluster, size, params["quota"], keyspace.safe_revision))
     os.replace(f"{staging}.plan", staging)
-    return {"outcomes": outcomes, "owned": list(review.owned()), "managers": managers, "warnings": warnings}
+    found = {"owned": list(review.owned()), "conflicts": conflicts.search()}
+    return {"outcomes": outcomes, **found, "managers": managers, "warnings": [*warnings, *conflicts.warnings()]}
 
 
 def _run_check(params: Params, check: Check) -> tuple[str, ...]:
@@ -106,7 +136,7 @@ def _run_check(params: Params, check: Check) -> tuple[str, ...]:
 
 
 def _write_keys(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
-    """Writes the keys in the plan file `path` to etcd, then counts those that have disappeared again.
+    """Writes the keys in the plan file `path` to etcd, then looks for those that are gone again or in conflict.
 
     A failure is returned in the result, together with the keys that were written before it.
     """
@@ -115,12 +145,16 @@ def _write_keys(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
     keyspace = Keyspace(pool, params["wait_timeout"])
     writer = Writer(keyspace)
     failure_fields: Result = {}
+    layout = layout_of(params["managers"])
+    conflicts = []
     try:
         with open(params["path"], "rb") as plan:
             writer.write(read_records(plan), params["backup_revision"])
             if rules.has_writes(writer.tally.outcomes) and rules.TOO_LARGE not in writer.tally.outcomes:
                 pool.clock.sleep(settling_seconds(read_records(plan)))
-                count_gone(keyspace, read_records(plan), layout_of(params["managers"]), writer.tally)
+                count_gone(keyspace, read_records(plan), layout, writer.tally)
+                conflicts = find_new_conflicts(keyspace, read_records(plan), layout)
     except (Refused, EtcdError) as cause:
         failure_fields = {"failed": True, **failure_result(cause)}
-    return {**failure_fields, "changed": rules.has_writes(writer.tally.outcomes), "outcomes": writer.tally.outcomes}
+    outcomes = writer.tally.outcomes
+    return {**failure_fields, "changed": rules.has_writes(outcomes), "outcomes": outcomes, "conflicts": conflicts}

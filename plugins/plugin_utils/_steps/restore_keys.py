@@ -7,44 +7,57 @@ from __future__ import annotations
 
 from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.keys.kubernetes import collector
+from ...module_utils._core.keys.kubernetes.conflicts import conflict_refusal
 from ...module_utils._core.keys.restore import has_writes
 from ...module_utils._core.output.lines import wrap
-from ...module_utils._core.records.keys import OwnedData, SearchData
+from ...module_utils._core.records.keys import ConflictData, KeyHistoryData, Outcomes, OwnedData, SearchData
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import deletions, key_restore, quota, replay
+from ...module_utils._core.role.data.key_commands import source_file, without_conflicts_text
+from ...module_utils._core.role.data.key_history import check_revision, history_text, selected_revision
 from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.keys.selection import select_keys
 from .._action import Result
 from .._scope import KEYS_HOST, QUERY_HOST, reads, writes
 from .._step import End, Step
-from . import increments, protections, snapshot_files, wal
+from . import increments, key_history, protections, snapshot_files, wal
 
 
 @reads(QUERY_HOST)
 def list_deletions(step: Step) -> Result:
-    """Shows and returns the deletions that the WAL records after the backup."""
+    """Shows and returns the deletions that the WAL records after the backup, and those in the backup's history."""
     run = step.run
-    later_writes = _search_later_writes(step, replay.choose_source(run, increments.collect_bundle(step)))
-    if isinstance(later_writes, wal.Unusable):
-        step.show(key_restore.WITHOUT_LIST)
-        raise End(later_writes.result)
     selection = run.source.get("selection")
-    if selection:
-        step.show("\n".join(wrap(selection["reason"])))
-    elif run.options["restore_until"]:
-        step.warn("etcd_cluster_restore_until restores nothing without etcd_cluster_restore_keys.")
-    step.show(deletions.deletions_text(run, later_writes))
-    return {"deletions": later_writes["deletions"], "hidden": later_writes["hidden"]}
+    for name in ("restore_revision",) if selection else ("restore_until", "restore_revision"):
+        if run.options.get(name):
+            step.warn(f"etcd_cluster_{name} restores nothing without etcd_cluster_restore_keys.")
+    later_writes = _search_later_writes(step, replay.choose_source(run, increments.collect_bundle(step)))
+    history = key_history.search(step)
+    result: Result = {"history": history}
+    if isinstance(later_writes, wal.Unusable):
+        if not history["deletions"]:
+            step.show(key_restore.WITHOUT_LIST)
+            raise End(later_writes.result)
+        step.warn(f"The deletions since the backup cannot be listed: {later_writes.cause}.")
+    else:
+        if selection:
+            step.show("\n".join(wrap(selection["reason"])))
+        step.show(deletions.deletions_text(run, later_writes))
+        result.update(deletions=later_writes["deletions"], hidden=later_writes["hidden"])
+    _show_history(step, history)
+    return result
 
 
 @reads(QUERY_HOST)
 def plan(step: Step) -> Result:
     """Compares the selected keys of the backup with the cluster, and shows which would be written.
 
-    With etcd_cluster_restore_until, the keys come from a replay up to that point.
+    With etcd_cluster_restore_until, the keys come from a replay up to that point. With etcd_cluster_restore_revision,
+    they come from the backup's own history.
     """
     run = step.run
+    step.require(check_revision(run))
     bundle = increments.collect_bundle(step)
     choice = increments.choose_source(step, bundle)
     source = run.snapshot_contents["on_host"]
@@ -55,6 +68,8 @@ def plan(step: Step) -> Result:
     if run.check_mode or not run.options["restore_until"]:
         later_writes = _search_later_writes(step, choice)
         _show_later_writes(step, later_writes)
+    if deletions.lists_deletions(run):
+        _show_history(step, key_history.search(step))
     if run.options["restore_until"]:
         if isinstance(choice, Refusal):
             step.refuse(choice)
@@ -65,11 +80,10 @@ def plan(step: Step) -> Result:
     has_other_history = isinstance(later_writes, wal.Unusable) and later_writes.has_other_history
     if bundle and not has_other_history:
         has_other_history = wal.has_other_history(step)
-    planned, owned = _plan_writes(step, source, has_other_history)
-    if later_writes is None and any(map(collector.needs_collectors, owned)):
-        later_writes = _search_later_writes(step, choice)
+    planned, owned, conflicts = _plan_writes(step, source, has_other_history)
     text = key_restore.plan_text(run, last_index, verification, planned["outcomes"])
-    _check_garbage_collector(step, owned, later_writes, text)
+    _check_conflicts(step, conflicts, planned["outcomes"], text)
+    _check_garbage_collector(step, owned, _find_collectors(step, owned, choice, later_writes), text)
     if has_writes(planned["outcomes"]):
         step.add_plan(text)
     else:
@@ -98,11 +112,39 @@ def _show_later_writes(step: Step, later_writes: SearchData | wal.Unusable) -> N
         step.show(deletions.search_text(step.run, later_writes))
 
 
-def _check_garbage_collector(
-    step: Step, owned: list[OwnedData], later_writes: SearchData | wal.Unusable | None, plan_text: str
-) -> None:
+def _show_history(step: Step, history: KeyHistoryData) -> None:
+    """Shows the deletions and the writes to selected keys in the backup's own history, if there are any."""
+    if history["deletions"] or history["writes"]:
+        step.show(history_text(step.run, source_file(step.run), history))
+
+
+def _check_conflicts(step: Step, conflicts: list[ConflictData], outcomes: Outcomes, plan_text: str) -> None:
+    """Refuses to restore Kubernetes objects with values that others now hold, unless the user has accepted that."""
+    if not conflicts:
+        return
+    rest = without_conflicts_text(step.run, conflicts, outcomes)
+    refusal = conflict_refusal(conflicts, has_rest=bool(rest))
+    if not refusal.is_accepted(step.run.options["accept"]):
+        step.show(plan_text + rest)
+        step.refuse(refusal)
+    step.warn(f"Accepted {refusal.code}: {refusal.message}.")
+
+
+def _find_collectors(
+    step: Step, owned: list[OwnedData], choice: Choice | Refusal, later_writes: SearchData | wal.Unusable | None
+) -> list[str]:
+    """Returns the kube-controller-manager processes that saw the deletion of the selected keys, if that matters."""
+    if not any(map(collector.needs_collectors, owned)):
+        return []
+    later_writes = later_writes or _search_later_writes(step, choice)
+    collectors = [] if isinstance(later_writes, wal.Unusable) else later_writes["collectors"]
+    if step.run.options["restore_revision"]:
+        return [*collectors, *key_history.search(step)["collectors"]]
+    return collectors
+
+
+def _check_garbage_collector(step: Step, owned: list[OwnedData], collectors: list[str], plan_text: str) -> None:
     """Refuses or warns if the Kubernetes garbage collector could delete the restored objects that have owners."""
-    collectors = later_writes["collectors"] if isinstance(later_writes, dict) else []
     verdict = collector.review(owned, collectors, step.run.options["accept"])
     if isinstance(verdict, Refusal):
         step.show(plan_text)
@@ -111,11 +153,13 @@ def _check_garbage_collector(
         step.warn(warning)
 
 
-def _plan_writes(step: Step, source: HostFile | None, has_other_history: bool) -> tuple[Result, list[OwnedData]]:
+def _plan_writes(
+    step: Step, source: HostFile | None, has_other_history: bool
+) -> tuple[Result, list[OwnedData], list[ConflictData]]:
     """Extracts the selected keys from the snapshot, and plans their writes on a host that can reach the cluster.
 
-    Returns the plan, and the selected Kubernetes objects that may have owners. `source` is the snapshot's file on a
-    host, or None if the controller has it.
+    Returns the plan, the selected Kubernetes objects that may have owners, and their conflicts with others. `source` is
+    the snapshot's file on a host, or None if the controller has it.
     """
     run = step.run
     host = key_restore.writing_host(run, source)
@@ -130,24 +174,27 @@ def _plan_writes(step: Step, source: HostFile | None, has_other_history: bool) -
     if source and source["host"] == host:
         sha256 = None if source["is_temporary"] else run.snapshot["snapshot"]["sha256"]
         args.update(path=source["path"], sha256=sha256, patterns=run.options["restore_keys"])
+        args["revision"] = selected_revision(run)
     else:
         args.update(_select_on_controller(step, source))
     with step.on(host):
         result = step.call(step.etcd("member_keys", **args))
     file = snapshot_files.track_staged_file(step, host, result)
-    return {"outcomes": result["outcomes"], "managers": result["managers"], "file": file}, result["owned"]
+    planned = {"outcomes": result["outcomes"], "managers": result["managers"], "file": file}
+    return planned, result["owned"], result["conflicts"]
 
 
 def _select_on_controller(step: Step, source: HostFile | None) -> Result:
     """Extracts the selected keys to a file on the controller. Returns the options that pass it to member_keys."""
     patterns = step.run.options["restore_keys"]
+    revision = selected_revision(step.run)
     try:
         selected = snapshot_files.new_file()
         if source and source["is_temporary"]:
             warnings, managers = select_keys(snapshot_files.fetch_file(step, source), patterns, selected)
         else:
             with snapshot_files.on_controller(step) as backup:
-                warnings, managers = select_keys(backup, patterns, selected)
+                warnings, managers = select_keys(backup, patterns, selected, revision)
     except OSError as error:
         raise path_error(step.run.options["restore_from"], error) from error
     for warning in warnings:
@@ -157,7 +204,7 @@ def _select_on_controller(step: Step, source: HostFile | None) -> Result:
 
 @writes(KEYS_HOST)
 def write(step: Step) -> Result:
-    """Writes the restored keys to the cluster. Fails if one is too large, or Kubernetes deletes or replaces it."""
+    """Writes the restored keys to the cluster. Fails if one is too large, or does not survive in Kubernetes."""
     run = step.run
     planned = run.key_plan
     step.when(step.may_write and has_writes(planned["outcomes"]), "keys are to be written", keep={"outcomes": {}})
@@ -174,4 +221,5 @@ def write(step: Step) -> Result:
         raise End(result)
     step.verify(key_restore.size_failure(result["outcomes"]))
     step.verify(key_restore.loss_failure(result["outcomes"]))
+    step.verify(key_restore.conflict_failure(run, result["conflicts"]))
     return result

@@ -12,7 +12,7 @@ from pathlib import Path
 from ...module_utils._core.archive.listing import Location
 from ...module_utils._core.output.report import refusal_result
 from ...module_utils._core.records.snapshots import FoundFile, HostFile, Listing, SelectionData
-from ...module_utils._core.role.data import replay, restore_source
+from ...module_utils._core.role.data import key_history, replay, restore_source
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._operations.archive.bucket import Bucket, Selected
 from ...module_utils._operations.archive.bucket_files import parse_location
@@ -38,6 +38,20 @@ def list_backups(step: Step, host: str, **args: object) -> Listing:
     return t.cast(Listing, step.call(Call("member_backups", {"state": "listed", **args}, host=host)))
 
 
+def list_all_backups(step: Step, run: Run, counts_keys: bool) -> tuple[Listing, dict[str, Listing]]:
+    """Returns the backups and saved histories on the controller, and the backups on each reachable host."""
+    search = {"path": run.options.get("restore_from") or None, "count_keys": counts_keys}
+    on_hosts = {
+        member.host: list_backups(step, member.host, directory=member.options["backup_host_dir"], **search)
+        for member in restore_source.searched_hosts(run)
+    }
+    on_controller = build_listing(run.options["backup_dir"], "", counts_keys)
+    histories = build_listing(key_history.directory(run), "", counts_keys)
+    on_controller["backups"] += histories["backups"]
+    on_controller["problem"] = on_controller["problem"] or histories["problem"]
+    return on_controller, on_hosts
+
+
 def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
     """Returns the host that has the snapshot to restore and the file there, or None if the controller has it.
 
@@ -57,13 +71,7 @@ def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
     if is_local and all(file["is_replayed"] for _host, file in holders):
         return None
     if not holders:
-        search = {"path": path or None, "count_keys": True}
-        on_hosts = {
-            member.host: list_backups(step, member.host, directory=member.options["backup_host_dir"], **search)
-            for member in hosts
-        }
-        on_controller = build_listing(run.options["backup_dir"], "", counts_keys=True)
-        step.refuse(restore_source.no_snapshot_refusal(run, on_controller, on_hosts))
+        step.refuse(restore_source.no_snapshot_refusal(run, *list_all_backups(step, run, counts_keys=True)))
     for warning in restore_source.choice_warnings(path, holders):
         step.warn(warning)
     return holders[0]
@@ -73,6 +81,8 @@ def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
 def verify(step: Step) -> Result:
     """Finds the snapshot to restore, decrypts it if needed, and verifies it. Returns its description and origin."""
     location = parse_location(step.run.options.get("restore_from", ""))
+    if location and step.run.options["restore_revision"]:
+        step.refuse(restore_source.needs_file_refusal(location))
     if location:
         return _select_from(step, location)
     located = locate(step, step.run)

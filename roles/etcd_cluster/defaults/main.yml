@@ -151,6 +151,9 @@ etcd_cluster_rehearse_from: ""
 etcd_cluster_restore_from: ""
 etcd_cluster_restore_until: ""
 
+# restore_keys: a revision in the snapshot's own history
+etcd_cluster_restore_revision: ""
+
 # Metrics for node_exporter
 etcd_cluster_textfile_dir: ""
 

@@ -775,7 +775,7 @@ argument_specs:
           - It may be a directory on the controller with the backups and increments of any hosts. The playbook then
             selects those for O(etcd_cluster_restore_until), or without a target lists what can be restored and fails.
             If the directory has several clusters, append C(@) and one of the listed cluster IDs.
-          - Without it, the playbook lists the backups and fails.
+          - Without it, the playbook lists the backups and fails, unless C(restore_keys) has no variable at all.
         type: str
         default: ""
       etcd_cluster_restore_until: &restore_until
@@ -787,10 +787,18 @@ argument_specs:
         type: raw
         default: ""
         version_added: 0.4.0
+      etcd_cluster_restore_revision: &restore_revision
+        description:
+          - The revision in the snapshot's own history from which O(etcd_cluster_restore_keys) are copied.
+          - It needs no WAL and no etcd binary, and excludes O(etcd_cluster_restore_until) and a whole restore.
+        type: raw
+        default: ""
+        version_added: 0.7.0
       etcd_cluster_restore_keys: &restore_keys
         description:
           - A key pattern, or a list of them, to copy from the snapshot into the running cluster. No member is stopped.
           - An asterisk matches any bytes, and a backslash escapes it. Only missing keys are created.
+          - A list may have a dictionary with the key C(except), whose pattern or patterns are left out.
           - An empty value is an error. Without the variable, C(restore_keys) lists the deletions, and C(restore)
             restores the whole cluster.
         type: raw
@@ -819,7 +827,8 @@ argument_specs:
     description:
       - Copies the keys that O(etcd_cluster_restore_keys) selects from O(etcd_cluster_restore_from). Playbook
         C(quorum.etcd.restore_keys).
-      - Without a selection, it lists the deletions since the snapshot, each with the command that undoes it.
+      - Without a selection, it lists the deletions in and since the snapshot, each with the command that undoes it.
+      - Without any variable, it first saves a snapshot on the controller, which keeps the history of the keys.
       - It never stops a member or replaces its data. Run it again to finish an interrupted run.
     author:
       - The quorum.etcd founders
@@ -828,6 +837,7 @@ argument_specs:
       <<: *options
       etcd_cluster_restore_from: *restore_from
       etcd_cluster_restore_until: *restore_until
+      etcd_cluster_restore_revision: *restore_revision
       etcd_cluster_restore_keys: *restore_keys
       etcd_cluster_restore_max_size: *restore_max_size
       etcd_cluster_restore_skip_hash_check: *restore_skip_hash_check

@@ -26,8 +26,9 @@ _SHOWN_WRITES = 10
 class Accidents:
     """A search of the writes since a backup for groups of deletions that may be accidental.
 
-    It starts with the backup's keys, its Kubernetes prefixes (`roots`), and its keys that are `marked` for deletion.
-    With the patterns `selection`, only groups with matching keys are listed; `selected` has the backup's matching keys.
+    It starts with the backup's keys, its Kubernetes prefixes (`roots` and `extensions`), and its keys that are `marked`
+    for deletion. With the patterns `selection`, only groups with matching keys are listed; `selected` has the backup's
+    matching keys.
     """
 
     def __init__(
@@ -37,17 +38,18 @@ class Accidents:
         marked: t.Iterable[bytes] = (),
         selection: t.Sequence[str] = (),
         selected: KeySample | None = None,
+        extensions: t.Iterable[bytes] = (),
     ) -> None:
         self._existing = ExistingKeys(keys, selected or KeySample(), Selection(selection))
         self._ranking = Ranking(has_selection=bool(selection))
         self._plain_keys = Window(plain.divide, summarize, self._ranking)
-        self._layout = Layout(roots)
+        self._layout = Layout(roots, extensions)
         self._marks = Marks(self._layout, marked)
         cascades = Cascades(self._layout)
         self._objects = Window(cascades.divide, cascades.summarize, self._ranking)
 
     def add(self, write: Write) -> None:
-        """Processes the next write of the WAL."""
+        """Processes the next write."""
         if write.is_put:
             self._marks.put(write, is_new=self._existing.put(write))
             return
@@ -55,7 +57,8 @@ class Accidents:
         # A range that has no key of the sample may still have others.
         if not (deletion.key_count or write.range_end):
             return
-        if not write.range_end and self._layout.parse(write.key):
+        # The API server deletes one key at a time.
+        if not (write.range_end or write.is_bulk) and self._layout.parse(write.key):
             self._objects.add(self._marks.delete(deletion))
         else:
             self._marks.forget(write.key, write.range_end)

@@ -125,6 +125,7 @@ class ExistingKeys:
             begun=write.entry,
             time=write.entry,
             removal_time=write.entry,
+            is_bulk=write.is_bulk,
         )
         earlier = self._deleted.items.get((write.key, write.range_end))
         if not keys and earlier and earlier.user != write.user:

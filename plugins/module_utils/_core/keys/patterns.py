@@ -4,6 +4,8 @@
 r"""Key patterns, and keys and ranges as text.
 
 In a pattern, `*` matches any bytes. `\*`, `\\` and `\xHH` stand for one byte each. Any other backslash is itself.
+
+In the list of a selection, a pattern that follows EXCEPT is an exception. Users write it as {"except": PATTERN}.
 """
 
 from __future__ import annotations
@@ -13,6 +15,7 @@ import typing as t
 
 # As the end of a range, it includes all later keys.
 TO_THE_END = b"\0"
+EXCEPT = "!"
 _TOKEN = re.compile(rb"\\x[0-9a-fA-F]{2}|\\[*\\]|.", re.DOTALL)
 # Clients choose the keys. No other byte may reach a terminal, a shell or Ansible's templates in a printed command.
 _UNSAFE = re.compile(rb"[^A-Za-z0-9/_.:@+~-]")
@@ -60,16 +63,39 @@ class Pattern:
 
 
 class Selection:
-    """The keys that match any of several patterns. Without patterns, no key is selected."""
+    """The keys that match any of several patterns, and no exception. Without patterns, no key is selected."""
 
     def __init__(self, patterns: t.Iterable[str]) -> None:
-        self.patterns = list(map(Pattern, patterns))
+        included, exceptions = _split_exceptions(patterns)
+        self.patterns = list(map(Pattern, included))
+        self._exceptions = list(map(Pattern, exceptions))
 
     def matches(self, key: bytes) -> bool:
+        return self.includes(key) and not any(pattern.matches(key) for pattern in self._exceptions)
+
+    def includes(self, key: bytes) -> bool:
+        """Returns whether a pattern matches the key, regardless of the exceptions."""
         return any(pattern.matches(key) for pattern in self.patterns)
 
     def may_overlap(self, key: bytes, range_end: bytes) -> bool:
+        if not range_end:
+            return self.matches(key)
         return any(pattern.may_overlap(key, range_end) for pattern in self.patterns)
+
+
+def _split_exceptions(patterns: t.Iterable[str]) -> tuple[list[str], list[str]]:
+    """Returns the patterns of a selection that include keys, and those of its exceptions."""
+    texts = list(patterns)
+    included = [text for text in texts if not text.startswith(EXCEPT)]
+    return included, [text[len(EXCEPT) :] for text in texts if text.startswith(EXCEPT)]
+
+
+def as_variable(patterns: t.Sequence[str]) -> str | list[str | dict[str, list[str]]]:
+    """Returns a selection as the value of etcd_cluster_restore_keys."""
+    included, exceptions = _split_exceptions(patterns)
+    if exceptions:
+        return [*included, {"except": exceptions}]
+    return included[0] if len(included) == 1 else [*included]
 
 
 def exact_pattern(key: bytes) -> str:
@@ -123,7 +149,9 @@ def printable(content: bytes) -> str:
 
 
 def patterns_text(patterns: t.Iterable[str]) -> str:
-    return _without_controls(", ".join(patterns).encode("utf-8", "surrogateescape"))
+    included, exceptions = _split_exceptions(patterns)
+    text = ", ".join([*included, *(f"except {pattern}" for pattern in exceptions)])
+    return _without_controls(text.encode("utf-8", "surrogateescape"))
 
 
 def _without_controls(content: bytes) -> str:

@@ -25,6 +25,8 @@ SAME = "same"
 DIFFERENT = "different"
 # The key differs, because the cluster has marked the object for deletion.
 TERMINATING = "terminating"
+# The key differs, because it now records the allocation of another Kubernetes object.
+REASSIGNED = "reassigned"
 LEASE_GONE = "lease_gone"
 # A client has written the key since the plan, so it is left alone.
 CHANGED_SINCE_PLAN = "changed_since_plan"
@@ -116,6 +118,10 @@ def has_writes(outcomes: Outcomes) -> bool:
     return CREATE in outcomes or OVERWRITE in outcomes
 
 
+def count_writes(outcomes: Outcomes) -> int:
+    return sum(outcomes[outcome]["count"] for outcome in (CREATE, OVERWRITE) if outcome in outcomes)
+
+
 def plan_key(live: Live, is_lease_gone: bool, may_overwrite: bool) -> str:
     """Returns what a restore does with one key of the backup, such as CREATE, given its state in the cluster."""
     if live.has_same_value:
@@ -136,7 +142,8 @@ def no_keys_selected(patterns: t.Sequence[str]) -> Refusal:
         f"no key in the source matches {patterns_text(patterns)}",
         "A pattern must match the whole key, so end a prefix with *, and give several patterns as a list. If the keys "
         "are newer than the backup, set etcd_cluster_restore_until to an entry at which they existed. If they were "
-        "already deleted, choose an earlier entry or backup.",
+        "already deleted, choose an earlier entry, revision or backup. With neither etcd_cluster_restore_until nor "
+        "etcd_cluster_restore_revision, --check lists their deletions.",
     )
 
 

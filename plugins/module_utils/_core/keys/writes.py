@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The writes in a WAL, without their values."""
+"""The writes in a WAL or in a database's history, without their values. In a history, an entry is a revision."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ class Write(t.NamedTuple):
 
     is_update: the request requires the key to exist.
     is_object, is_terminating: whether the value is a Kubernetes object, and is marked for deletion. None is unknown.
+    is_bulk: the revision has deleted other keys too. That is all that a history shows of the deletion of a range.
     """
 
     entry: int
@@ -25,6 +26,7 @@ class Write(t.NamedTuple):
     is_update: bool = False
     is_object: bool = False
     is_terminating: bool | None = None
+    is_bulk: bool = False
 
 
 @dataclass(eq=False)
@@ -63,6 +65,7 @@ class Deletion(t.NamedTuple):
     cause: Mark | None = None
     # The key is marked for deletion, but still exists.
     is_pending: bool = False
+    is_bulk: bool = False
 
     def existed_before(self, entry: int) -> bool:
         """Returns whether the deleted keys existed just before this Raft entry, with their deletion not yet begun."""

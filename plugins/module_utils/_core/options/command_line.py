@@ -35,7 +35,8 @@ _OPTIONS = {
 # A proxy command may have a password.
 _PRIVATE_OPTIONS = {"ssh_common_args": "--ssh-common-args", "ssh_extra_args": "--ssh-extra-args"}
 _DEFAULTS = {"connection": "ssh", "become_method": "sudo", "tags": "all"}
-_NOT_REPEATED = ("restore_from", "restore_until", "restore_keys", "restore_again", "forget", "accept")
+_SOURCE = ("restore_from", "restore_until", "restore_revision", "restore_keys")
+_NOT_REPEATED = (*_SOURCE, "restore_again", "forget", "accept")
 _NEEDED_USES = Use.IDENTITY | Use.QUERY | Use.LEASE | Use.CHANGE | Use.BACKUP | Use.RESTORE
 _MAY_HOLD_SECRETS = ("backup_offsite_command",)
 _RESTORE = re.compile(r"(quorum\.etcd\.|.*/quorum/etcd/playbooks/)restore(\.yml)?")

@@ -154,20 +154,6 @@ def equivalent_restore_labels(label: str) -> tuple[str, ...]:
     return tuple(spellings)
 
 
-def key_patterns(value: t.Any) -> list[str]:
-    """Converts one pattern for etcd keys, or a list of patterns, to a nonempty list."""
-    if isinstance(value, str) and re.match(r"""\s*\[\s*["'\]]""", value):
-        value = _parse_literal(value.strip())
-    # Keys may have commas and spaces, so text is neither split nor trimmed.
-    patterns = list(value) if isinstance(value, (list, tuple)) else [value]
-    if not patterns or not all(isinstance(pattern, str) and pattern.strip() for pattern in patterns):
-        raise ConversionError(
-            'It must be a key pattern as text, such as "/orders/*", or a list of them. To list the deleted keys, '
-            "run quorum.etcd.restore_keys without the variable."
-        )
-    return patterns
-
-
 def is_literal_empty_list(raw: t.Any) -> bool:
     """Returns whether an unevaluated value is [], in YAML or as the text that -e NAME=[] and INI inventories give."""
     if isinstance(raw, str):
@@ -221,7 +207,7 @@ def items_of(value: t.Any) -> list[t.Any]:
 def _parse_list(written: str) -> list[t.Any]:
     """Parses a list that is written as JSON, as a Python literal, or as entries between commas or newlines."""
     if re.match(r"""\[\s*["'{\]]|\{\s*["']""", written):
-        return items_of(_parse_literal(written))
+        return items_of(parse_literal(written))
     # The shell and the INI parser remove the quotes from ["a","b"]. Brackets within are those of IPv6 addresses.
     enclosed = re.fullmatch(r"\[((?:[^][]|\[[^][]*\])*)\]", written)
     content = enclosed[1] if enclosed else written
@@ -232,7 +218,7 @@ def _parse_list(written: str) -> list[t.Any]:
     return [entry for entry in entries if entry]
 
 
-def _parse_literal(written: str) -> t.Any:
+def parse_literal(written: str) -> t.Any:
     """Parses a list or a dictionary that is written as JSON or as a Python literal."""
     decoded = decode(written)
     if not isinstance(decoded, str):

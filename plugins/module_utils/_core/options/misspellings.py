@@ -22,6 +22,7 @@ _PREFIX_WORDS = ("quorum", "etcd", "cluster", "etcdcluster")
 _SYNONYMS = {
     **dict.fromkeys(("keys", "keys_restore", "restore_prefix", "restore_pattern", "restore_only"), "restore_keys"),
     **dict.fromkeys(("until", "restore_to"), "restore_until"),
+    **dict.fromkeys(("restore_rev", "restore_at_revision"), "restore_revision"),
 }
 _NAMES = {**{variable.name: variable.name for variable in VARIABLES.values()}, **_SYNONYMS}
 # Without the role's prefix, any other name is likely to belong to another role, as `etcd_group` does.

@@ -144,6 +144,15 @@ def _check_wal_archive_has_backups(interval: int, schedule: str) -> str:
     )
 
 
+def _check_one_target(until: str, revision: str) -> str:
+    if not (until and revision):
+        return ""
+    return (
+        "etcd_cluster_restore_revision selects a state in the backup's own history, and etcd_cluster_restore_until one "
+        "after the backup. Set only one of them."
+    )
+
+
 _URLS = tuple(name for name, variable in VARIABLES.items() if variable.needs_item and variable.flag.endswith("-urls"))
 _OTHER_DISK = "Use a separate backup directory, preferably on another disk."
 RELATIONS = (
@@ -163,6 +172,7 @@ RELATIONS = (
         _check_offsite_copy_encrypted,
     ),
     Relation(("etcd_cluster_backup_wal_interval", "etcd_cluster_backup_schedule"), _check_wal_archive_has_backups),
+    Relation(("etcd_cluster_restore_until", "etcd_cluster_restore_revision"), _check_one_target),
     Relation(("etcd_cluster_certificate_days", "etcd_cluster_ca_days"), _check_ca_outlives_certificates),
     Relation(("etcd_cluster_host_client_cert", "etcd_cluster_host_client_key"), _check_certificate_and_key),
     Relation(

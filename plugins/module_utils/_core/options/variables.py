@@ -8,7 +8,7 @@ from __future__ import annotations
 import enum
 import typing as t
 
-from . import age_keys, checks, clients, etcd_settings
+from . import age_keys, checks, clients, etcd_settings, key_selection
 from . import converters as types
 from .checks import absolute_path, between, count, matching, optional
 from .converters import boolean, integer, list_of, optional_text, text
@@ -182,7 +182,8 @@ _DECLARED = (
     Variable("monitoring_dir", optional_text, optional(absolute_path), Use.MONITOR, Kind.PATH, per_run=True),
     Variable("restore_from", optional_text, optional(checks.snapshot_file), Use.RESTORE, Kind.PATH, per_run=True),
     Variable("restore_until", log_position, use=Use.RESTORE, per_run=True),
-    Variable("restore_keys", types.key_patterns, use=Use.RESTORE, per_run=True),
+    Variable("restore_revision", key_selection.revision, use=Use.RESTORE, per_run=True),
+    Variable("restore_keys", key_selection.key_patterns, use=Use.RESTORE, per_run=True),
     Variable("backup_identity", age_keys.key_path, use=Use.BACKUP, kind=Kind.PATH, per_run=True),
     Variable("backup_recipients", age_keys.public_keys, use=Use.BACKUP),
     Variable("rehearse_from", optional_text, optional(checks.backup_file), Use.BACKUP, Kind.PATH, per_run=True),

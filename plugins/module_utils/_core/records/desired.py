@@ -34,6 +34,8 @@ class Mode(t.TypedDict):
     # Unlike ansible_check_mode, it follows the keyword `check_mode`.
     check_mode: bool
     read_only: bool
+    # Whether `restore_keys` has neither a source nor a selection, and so saves the history on the controller.
+    saves_history: bool
     is_foreign: bool
     # What the run makes match the inventory on this host. All three are false if another tool manages the member.
     manages_host: bool

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The results of a search in the WAL, and of a key restore. None of them contains the value of a key."""
+"""The results of a search for deletions, and of a key restore. None of them contains the value of a key."""
 
 from __future__ import annotations
 
@@ -18,7 +18,8 @@ class KeyCount(t.TypedDict):
 class DeletionData(t.TypedDict):
     """A group of related key deletions in the WAL.
 
-    `until` is the index of the entry before the group, or None if the group began before the backup.
+    `until` is the index of the entry before the group, or None if the group began before the backup. In a
+    database's history, revisions take the place of entries.
     """
 
     until: int | None
@@ -69,6 +70,24 @@ class SearchData(t.TypedDict):
     collectors: list[str]
     # When the first entry of each group was written, by its index. Only archived entries have a time.
     times: dict[str, str]
+
+
+class KeyHistoryData(SearchData):
+    """The deletions and writes in a database's own history, which has the states from `first_revision` on."""
+
+    first_revision: int
+    last_revision: int
+    # The Unix time of the first state, if Kubernetes has recorded it. Otherwise 0.
+    begins_at: int
+
+
+class ConflictData(t.TypedDict):
+    """A value that the Kubernetes object `restored` had, and `holder` has now. `patterns` select what would take it."""
+
+    value: str
+    restored: str
+    holder: str
+    patterns: list[str]
 
 
 class OwnedData(t.TypedDict):

@@ -57,6 +57,7 @@ class Variables(t.TypedDict):
     forget: str
     restore_from: str
     restore_until: str
+    restore_revision: str
     restore_keys: list[str]
     backup_identity: str
     backup_recipients: list[str]

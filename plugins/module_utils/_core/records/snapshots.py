@@ -13,6 +13,7 @@ class SnapshotData(t.TypedDict):
     size: int
     sha256: str
     revision: int
+    compacted_revision: int | None
     cluster_id: str | None
     taken_at: str | None
     authentication: bool

@@ -36,6 +36,7 @@ class Version(t.NamedTuple):
     """A put or a deletion that is stored in a database. `read` returns its KeyValue message on demand."""
 
     key: bytes
+    revision: int
     is_deletion: bool
     read: t.Callable[[], bytes]
 
@@ -45,9 +46,15 @@ def visit_versions(read_at: ReadAt, visit: t.Callable[[Version], None]) -> None:
 
     def visit_record(revision: bytes, content: Content, start: int, end: int) -> None:
         if start < end:
-            visit(Version(_read_key(content, start), len(revision) == _TOMBSTONE_SIZE, lambda: content[start:end]))
+            main_revision, is_deletion = parse_revision_key(revision)
+            visit(Version(_read_key(content, start), main_revision, is_deletion, lambda: content[start:end]))
 
     walk(read_at, {b"key": visit_record})
+
+
+def parse_revision_key(revision_key: bytes) -> tuple[int, bool]:
+    """Returns the revision of a record in the `key` bucket, and whether the record is a deletion."""
+    return int.from_bytes(revision_key[:_MAIN_REVISION_SIZE], "big"), len(revision_key) == _TOMBSTONE_SIZE
 
 
 def _read_key(content: Content, start: int) -> bytes:

@@ -10,6 +10,7 @@ import typing as t
 
 from ..._client import errors, transactions
 from ..._client.errors import EtcdError
+from ..._core.keys.patterns import prefix_end
 from ..._core.keys.restore import Live, Record
 from ..cluster.changeable import observe_changeable
 from ..cluster.safe_revision import find_safe_revision
@@ -26,6 +27,7 @@ Value = t.TypeVar("Value")
 _BATCH_KEYS = 128
 # Far below max-request-bytes, so that other clients' writes do not wait long.
 _BATCH_BYTES = 256 * 1024
+_PAGE_DIVISOR = 16
 _CACHED_LEASES = 1024
 _RETRY_SECONDS = 0.2
 _TRANSIENT = errors.UNCERTAIN | {errors.TOO_MANY_REQUESTS}
@@ -104,6 +106,24 @@ class Keyspace:
         """Returns the value of a key, or None if the key does not exist."""
         stored = self._txn(transactions.read_values([key])).found.get(key)
         return stored.value if stored else None
+
+    def read_prefix(self, prefix: bytes) -> t.Iterator[tuple[bytes, bytes]]:
+        """Yields the keys below a prefix with their values. It reads a page at a time, so they are no snapshot."""
+        start = prefix
+        limit = _BATCH_KEYS
+        while True:
+            try:
+                result = self._txn(transactions.read_range(start, prefix_end(prefix), limit))
+            except EtcdError:
+                # The values may be too large for one response. Any other error occurs again.
+                if limit == 1:
+                    raise
+                limit = limit // _PAGE_DIVISOR or 1
+                continue
+            yield from ((key, stored.value) for key, stored in result.found.items())
+            if result.total <= len(result.found):
+                return
+            start = max(result.found) + b"\0"
 
     def put(self, batch: t.Sequence[Record]) -> int:
         """Writes the records in one transaction, provided that each key is still at its record's `mod_revision`.

@@ -9,6 +9,7 @@ CustomResourceDefinition, whose deletion removes the objects in it.
 
 from __future__ import annotations
 
+import math
 import typing as t
 
 from ..._core.keys import restore as rules
@@ -55,10 +56,12 @@ class SourceReader:
     """A collector of facts about Kubernetes from the records of a database.
 
     It finds the key prefixes of Kubernetes clusters (`layout`), the Namespaces and CustomResourceDefinitions that are
-    marked for deletion (`marked`), and the holders of kube-controller-manager's lease (`managers`).
+    marked for deletion (`marked`), and the holders of kube-controller-manager's lease (`managers`). The last two are
+    as of `revision`, or of the database's end for None.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, revision: int | None = None) -> None:
+        self._revision = math.inf if revision is None else revision
         self.layout = Layout()
         self.marked: set[bytes] = set()
         self._holders: dict[bytes, str] = {}
@@ -68,20 +71,32 @@ class SourceReader:
         """The holder of kube-controller-manager's lease, by the Kubernetes key prefix in hexadecimal."""
         return {root.hex(): self._holders.get(root + MANAGER_LEASE, collector.UNKNOWN) for root in self.layout.roots}
 
+    def is_later(self, version: Version) -> bool:
+        """Returns whether a put or a deletion has followed the state that is read."""
+        return version.revision > self._revision
+
     def add(self, version: Version) -> None:
         """Updates the facts with a put or a deletion. The versions must be added the oldest first."""
         is_lease = version.key.endswith(MANAGER_LEASE)
-        if not (is_lease or may_be_container(version.key)):
+        is_tracked = is_lease or may_be_container(version.key)
+        if not (is_tracked or self._may_show_extension(version)):
             return
         value = decode("KeyValue", version.read()).get("value", b"")
-        if is_lease:
-            self._holders[version.key] = kubernetes_objects.lease_holder(value)
         if kubernetes_objects.is_object(value):
             self.layout.add_object(version.key)
+            self.layout.add_extension(version.key)
+        if not is_tracked or self.is_later(version):
+            return
+        if is_lease:
+            self._holders[version.key] = kubernetes_objects.lease_holder(value)
         if kubernetes_objects.is_terminating(value):
             self.marked.add(version.key)
         else:
             self.marked.discard(version.key)
+
+    def _may_show_extension(self, version: Version) -> bool:
+        is_below_root = version.key.startswith(tuple(self.layout.roots))
+        return not is_below_root and kubernetes_objects.may_contain_object(version.read())
 
 
 class PlanReview:
@@ -106,6 +121,8 @@ class PlanReview:
         metadata = metadata_of(record.value)
         if metadata is None:
             return outcome
+        if kubernetes_objects.is_object(record.value):
+            self._layout.add_extension(record.key)
         parts = self._layout.parse(record.key)
         if parts and parts.is_container:
             self._selected_containers[record.key] = (metadata, outcome)

@@ -29,17 +29,23 @@ class Outline(t.NamedTuple):
     selected: KeySample
     managers: Managers
     marked: list[bytes]
+    extensions: list[bytes]
 
 
-def outline_of(snapshot: str, patterns: t.Iterable[str] = ()) -> Outline:
-    """Summarizes a snapshot file for a search in the WAL. `patterns` select keys of interest. Raises OSError."""
+def outline_of(snapshot: str, patterns: t.Iterable[str] = (), revision: int | None = None) -> Outline:
+    """Summarizes a snapshot file for a search. `patterns` select keys of interest. Raises OSError.
+
+    With `revision`, the keys and the state of Kubernetes are those at that point of the snapshot's history.
+    """
     keys = KeySample()
     selected = KeySample()
     selection = Selection(patterns)
-    source = SourceReader()
+    source = SourceReader(revision)
 
     def add(version: Version) -> None:
         source.add(version)
+        if source.is_later(version):
+            return
         if version.is_deletion:
             keys.delete(version.key)
             selected.delete(version.key)
@@ -50,7 +56,8 @@ def outline_of(snapshot: str, patterns: t.Iterable[str] = ()) -> Outline:
 
     with open_database(snapshot) as (read_at, _size, _in_use):
         visit_versions(read_at, add)
-    return Outline(read_ending(snapshot), keys, selected, source.managers, sorted(source.marked))
+    extensions = sorted(source.layout.extensions)
+    return Outline(read_ending(snapshot), keys, selected, source.managers, sorted(source.marked), extensions)
 
 
 def save_outline(outline: Outline, path: str) -> None:
@@ -73,6 +80,7 @@ def load_outline(path: str) -> Outline:
         _load_sample(**fields["selected"]),
         fields["managers"],
         list(map(bytes.fromhex, fields["marked"])),
+        list(map(bytes.fromhex, fields["extensions"])),
     )
 
 

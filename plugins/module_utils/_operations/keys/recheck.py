@@ -11,6 +11,8 @@ from ..._core.keys import restore as rules
 from ..._core.keys.kubernetes.layout import Layout
 from ..._core.keys.kubernetes.objects import has_stayed
 from ..._core.keys.restore import Live, Record, Tally
+from ..._core.records.keys import ConflictData
+from .conflicts import ConflictSearch
 from .keyspace import Keyspace
 from .kubernetes import metadata_of
 
@@ -38,6 +40,17 @@ def count_gone(keyspace: Keyspace, records: t.Iterable[Record], layout: Layout, 
                 tally.add(rules.GONE, record.key)
             else:
                 tally.add(rules.OBJECT_LOST, record.key)
+
+
+def find_new_conflicts(keyspace: Keyspace, records: t.Iterable[Record], layout: Layout) -> list[ConflictData]:
+    """Returns the allocated values that the written objects share with others. Raises Refused and EtcdError.
+
+    Kubernetes may have given a value away since the plan, because it learns of a restored object only after a while.
+    """
+    search = ConflictSearch(keyspace, layout)
+    for record in records:
+        search.add_written(record.key)
+    return search.search()
 
 
 def _is_gone(keyspace: Keyspace, record: Record, live: Live) -> bool:

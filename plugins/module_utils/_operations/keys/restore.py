@@ -13,13 +13,14 @@ from ..._core.keys import restore as rules
 from ..._core.keys.patterns import printable
 from ..._core.keys.restore import Record, Tally
 from ..._core.records.keys import Outcomes
+from .conflicts import ConflictSearch
 from .keyspace import OVER_LIMIT, Keyspace
 from .kubernetes import PlanReview, may_have_owners
 from .spool import create_private_file, read_records, write_record
 
 
 def plan_writes(
-    keyspace: Keyspace, selected: str, dest: str, may_overwrite: bool, review: PlanReview
+    keyspace: Keyspace, selected: str, dest: str, may_overwrite: bool, reviews: t.Sequence[PlanReview | ConflictSearch]
 ) -> tuple[Outcomes, int]:
     """Compares the records in the file `selected` with the cluster, and saves those to write in the file `dest`.
 
@@ -32,7 +33,9 @@ def plan_writes(
         for batch in keyspace.batches(read_records(source)):
             for record, live in zip(batch, keyspace.compare(batch)):
                 is_lease_gone = not live.has_same_value and keyspace.is_lease_gone(record.lease)
-                outcome = review.add(record, rules.plan_key(live, is_lease_gone, may_overwrite))
+                outcome = rules.plan_key(live, is_lease_gone, may_overwrite)
+                for review in reviews:
+                    outcome = review.add(record, outcome)
                 tally.add(outcome, record.key)
                 if outcome in (rules.CREATE, rules.OVERWRITE):
                     write_record(plan, record._replace(mod_revision=live.mod_revision))

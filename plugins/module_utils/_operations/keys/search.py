@@ -23,6 +23,38 @@ from ..restore.replay_source import Archived, Source
 from .outline import Outline
 
 
+class Search:
+    """A search of the writes that follow the state in `outline`. `source_entry` is that of the keys to restore."""
+
+    def __init__(self, outline: Outline, patterns: t.Sequence[str], source_entry: int) -> None:
+        holders = {bytes.fromhex(root): holder for root, holder in outline.managers.items()}
+        self._accidents = Accidents(
+            outline.keys, holders, outline.marked, patterns, outline.selected, outline.extensions
+        )
+        self._collectors = Collectors(holders, Selection(patterns), source_entry, outline.extensions)
+        self._selected = SelectedWrites(patterns)
+
+    def add(self, logged: LoggedWrite, is_bulk: bool = False) -> None:
+        """Processes the next write. `is_bulk` is as in Write."""
+        write = _without_value(logged, is_bulk)
+        self._accidents.add(write)
+        self._selected.add(write)
+        self._collectors.add(write)
+        if logged.value and logged.key.endswith(MANAGER_LEASE):
+            self._collectors.holders[logged.key[: -len(MANAGER_LEASE)]] = lease_holder(logged.value)
+
+    def finish(self) -> SearchData:
+        deletions, hidden = self._accidents.finish()
+        return {
+            "deletions": deletions,
+            "hidden": hidden,
+            "writes": self._selected.shown(),
+            "write_count": self._selected.count,
+            "collectors": sorted(self._collectors.found),
+            "times": {},
+        }
+
+
 def search_log(
     outline: Outline, source: Source, last_index: int, committed: int, patterns: t.Sequence[str], source_entry: int
 ) -> SearchData:
@@ -31,35 +63,18 @@ def search_log(
     Reads the archived and logged entries up to `committed`. Raises Unreadable if the WAL lacks an entry up to
     `last_index`.
     """
-    holders = {bytes.fromhex(root): holder for root, holder in outline.managers.items()}
-    accidents = Accidents(outline.keys, holders, outline.marked, patterns, outline.selected)
-    collectors = Collectors(holders, Selection(patterns), source_entry)
-    selected = SelectedWrites(patterns)
-
-    def add(logged: LoggedWrite) -> None:
-        write = _without_value(logged)
-        accidents.add(write)
-        selected.add(write)
-        collectors.add(write)
-        if logged.value and logged.key.endswith(MANAGER_LEASE):
-            collectors.holders[logged.key[: -len(MANAGER_LEASE)]] = lease_holder(logged.value)
-
+    search = Search(outline, patterns, source_entry)
     start = outline.ending.raft_index
     if source.archived:
         for entry in archived_writes(source.archived.path, start, committed):
-            visit_writes(entry, add)
+            visit_writes(entry, search.add)
         start = source.archived.last_index
     if source.paths:
-        _read_log(source.paths, WriteReader(start, add), last_index, committed)
-    deletions, hidden = accidents.finish()
-    return {
-        "deletions": deletions,
-        "hidden": hidden,
-        "writes": selected.shown(),
-        "write_count": selected.count,
-        "collectors": sorted(collectors.found),
-        "times": _deletion_periods(source.archived, deletions) if source.archived else {},
-    }
+        _read_log(source.paths, WriteReader(start, search.add), last_index, committed)
+    found = search.finish()
+    if source.archived:
+        found["times"] = _deletion_periods(source.archived, found["deletions"])
+    return found
 
 
 def _read_log(paths: Paths, reader: WriteReader, last_index: int, committed: int) -> None:
@@ -89,13 +104,13 @@ def _deletion_periods(archived: Archived, deletions: t.Sequence[DeletionData]) -
     return times
 
 
-def _without_value(logged: LoggedWrite) -> Write:
+def _without_value(logged: LoggedWrite, is_bulk: bool) -> Write:
     """Converts a WAL write to a summary without its value.
 
     For a put, the summary says whether the value is a Kubernetes object, and whether that is marked for deletion.
     """
     if logged.value is None:
-        return Write(logged.entry, logged.user, logged.key, logged.range_end)
+        return Write(logged.entry, logged.user, logged.key, logged.range_end, is_bulk=is_bulk)
     return Write(
         logged.entry,
         logged.user,

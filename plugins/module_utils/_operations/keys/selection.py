@@ -12,7 +12,7 @@ from collections import deque
 from contextlib import closing
 
 from ..._core.keys.kubernetes.objects import WriteOrder
-from ..._core.keys.patterns import Pattern, patterns_text
+from ..._core.keys.patterns import Selection, patterns_text
 from ..._core.keys.restore import Record, no_keys_selected
 from ..._formats.bbolt.key_count import Version, visit_versions
 from ..._formats.wire_format import decode
@@ -37,28 +37,33 @@ class Selected(t.NamedTuple):
     managers: Managers
 
 
-def select_keys(database: str, patterns: t.Sequence[str], dest: str) -> Selected:
+def select_keys(database: str, patterns: t.Sequence[str], dest: str, revision: int | None = None) -> Selected:
     """Copies the keys of a database that match `patterns` to the new file `dest`. Raises Refused and OSError.
 
-    The keys are in the order of their creation, or of ownership. A key often refers to older ones, and a client that
-    finds it without them may delete it as an orphan.
+    With `revision`, which must not be compacted, it copies the keys as they were then. They are in the order of their
+    creation, or of ownership. A key often refers to older ones, and a client that finds it without them may delete it
+    as an orphan.
     """
-    compiled = list(map(Pattern, patterns))
-    unmatched = compiled
+    selection = Selection(patterns)
+    unmatched = selection.patterns
+    is_empty = True
     directory = os.path.dirname(dest)
-    source = SourceReader()
+    source = SourceReader(revision)
     order = WriteOrder()
     # In both sorters, `mod_revision` holds the revision that created the key. A deletion has none.
     by_key = Sorter(directory, lambda record: record.key)
     by_creation = Sorter(directory, lambda record: order.position(record.key, record.mod_revision))
     with closing(by_key), closing(by_creation):
-        _read_versions(database, compiled, by_key, dest, source, order)
+        _read_versions(database, selection, by_key, dest, source, order)
         for key, versions in itertools.groupby(by_key.sorted(), lambda record: record.key):
             (newest,) = deque(versions, maxlen=1)
-            if newest.mod_revision:
+            if not newest.mod_revision:
+                continue
+            unmatched = [pattern for pattern in unmatched if not pattern.matches(key)]
+            if selection.matches(key):
                 by_creation.add(newest)
-                unmatched = [pattern for pattern in unmatched if not pattern.matches(key)]
-        if len(unmatched) == len(compiled):
+                is_empty = False
+        if is_empty:
             raise Refused(no_keys_selected(patterns))
         with create_private_file(dest) as file:
             for record in by_creation.sorted():
@@ -70,7 +75,7 @@ def select_keys(database: str, patterns: t.Sequence[str], dest: str) -> Selected
 
 
 def _read_versions(
-    database: str, patterns: t.Sequence[Pattern], sorter: Sorter, dest: str, source: SourceReader, order: WriteOrder
+    database: str, selection: Selection, sorter: Sorter, dest: str, source: SourceReader, order: WriteOrder
 ) -> None:
     """Adds every version of the matching keys to `sorter`, and the Kubernetes objects among them to `order`.
 
@@ -81,7 +86,7 @@ def _read_versions(
     def add(version: Version) -> None:
         nonlocal size
         source.add(version)
-        if not any(pattern.matches(version.key) for pattern in patterns):
+        if source.is_later(version) or not selection.includes(version.key):
             return
         fields = decode("KeyValue", version.read())
         created = 0 if version.is_deletion else fields["create_revision"]

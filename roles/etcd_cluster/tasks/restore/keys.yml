@@ -6,24 +6,33 @@
     - name: Inspect the reachable hosts
       ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/examine_reachable.yml"
 
-    # No host is changed, and any other run needs this host's lease too.
-    - name: Take the lease on the first host
-      quorum.etcd.role_step: {name: lease.take}
+    - name: Save the history, and list its deletions
+      quorum.etcd.role_step: {name: key_history.save}
+      diff: true
       run_once: true
+      when: etcd_cluster__desired.saves_history
 
-    - name: Find and verify the snapshot
-      quorum.etcd.role_step: {name: restore_source.verify}
-      register: etcd_cluster__snapshot
-      run_once: true
+    - name: Read the source
+      when: not etcd_cluster__desired.saves_history
+      block:
+        # No host is changed, and any other run needs this host's lease too.
+        - name: Take the lease on the first host
+          quorum.etcd.role_step: {name: lease.take}
+          run_once: true
 
-    - name: Read the WAL
-      quorum.etcd.role_step: {name: replay.read_logs}
-      register: etcd_cluster__logs
+        - name: Find and verify the snapshot
+          quorum.etcd.role_step: {name: restore_source.verify}
+          register: etcd_cluster__snapshot
+          run_once: true
 
-    - name: List the deletions since the snapshot
-      quorum.etcd.role_step: {name: restore_keys.list_deletions}
-      run_once: true
-      when: etcd_cluster__options.restore_keys is not defined
+        - name: Read the WAL
+          quorum.etcd.role_step: {name: replay.read_logs}
+          register: etcd_cluster__logs
+
+        - name: List the deletions in and since the snapshot
+          quorum.etcd.role_step: {name: restore_keys.list_deletions}
+          run_once: true
+          when: etcd_cluster__options.restore_keys is not defined
 
     - name: Restore the selection
       when: etcd_cluster__options.restore_keys is defined

@@ -92,10 +92,13 @@ class Cascades:
         group = summarize(burst)
         causes = filter(None, map(_certain_cause, burst.deletions))
         containers = {cause.key: self._layout.parts(cause.key) for cause in causes}
-        targets = [Target(pattern) for parts in containers.values() for pattern in self._layout.patterns(parts)]
+        objects = [self._layout.parts(deletion.key) for deletion in burst.deletions]
+        targets: list[Target] = []
+        for key, container in containers.items():
+            extensions = {parts.extension for parts in objects if parts.extension and key in parts.containers}
+            targets += map(Target, self._layout.patterns(container, extensions))
         namespaces = set()
-        for deletion in burst.deletions:
-            parts = self._layout.parts(deletion.key)
+        for deletion, parts in zip(burst.deletions, objects):
             if parts.namespace and not parts.is_derived:
                 namespaces.add(parts.namespace)
             if containers.keys().isdisjoint(parts.containers):

@@ -34,23 +34,29 @@ PREPARATION = (
     "collector deletes them again."
 )
 AFTER_LOSS = (
-    "Restore the owners of these objects too, from an entry before any of them was marked for deletion, and pause any "
+    "Restore the owners of these objects too, from a point before any of them was marked for deletion, and pause any "
     f"tool that deletes or creates them. Delete an object that has replaced one. {_RESTART} {_WAIT}"
 )
 
 
 class Collectors:
-    """A search of the WAL for the kube-controller-manager processes that saw the deletion of the keys to restore.
+    """A search of the writes for the kube-controller-manager processes that saw the deletion of the keys to restore.
 
     holders: the current holder of the manager's lease, by the key prefix of each Kubernetes cluster.
     source_entry: the Raft entry from which the keys are restored. Only later writes count.
     found: the result, which has the holder at the time of each deletion.
     """
 
-    def __init__(self, holders: t.Mapping[bytes, str], selection: Selection, source_entry: int) -> None:
+    def __init__(
+        self,
+        holders: t.Mapping[bytes, str],
+        selection: Selection,
+        source_entry: int,
+        extensions: t.Iterable[bytes] = (),
+    ) -> None:
         self.holders = dict(holders)
         self.found: set[str] = set()
-        self._layout = Layout(holders)
+        self._layout = Layout(holders, extensions)
         self._selection = selection
         self._source_entry = source_entry
         self._is_in_source: Recent[bytes, bool] = Recent()
@@ -65,7 +71,7 @@ class Collectors:
         if not is_in_source or (write.is_put and not write.is_terminating):
             return
         parts = self._layout.parse(write.key)
-        if write.range_end or parts is None:
+        if write.range_end or write.is_bulk or parts is None:
             self.found.update(filter(None, self.holders.values()))
         elif not (parts.is_derived and self.found):
             # Routine deletions of derived objects continue after any restart.
@@ -141,7 +147,7 @@ def terminating_in_source(container: ObjectKey) -> Refusal:
     return Refusal(
         codes.DELETION_IN_PROGRESS,
         f"the source has the {container.label} as marked for deletion, so Kubernetes would delete it again",
-        'Use the "Stop at" entry of its deletion or an older backup, or leave it out of the selection.',
+        'Use the "Stop at" value of its deletion or an older backup, or leave it out of the selection.',
     )
 
 

@@ -5,6 +5,8 @@
 
 An object is at ROOT/RESOURCE/NAMESPACE/NAME, or at ROOT/RESOURCE/NAME. RESOURCE has two parts for Services and for
 custom resources. Namespaces and CustomResourceDefinitions are containers: their deletion removes the objects in them.
+
+An aggregated API server may store its objects below another prefix, an extension. Their namespaces are below ROOT.
 """
 
 from __future__ import annotations
@@ -40,6 +42,9 @@ _DERIVED_RESOURCES = frozenset(
 )
 _DERIVED_OBJECTS = ((b"serviceaccounts/", b"default"), (b"configmaps/", b"kube-root-ca.crt"))
 _DEFAULT_ROOT = b"/registry/"
+_OPENSHIFT_ROOT = b"/kubernetes.io/"
+_OPENSHIFT_EXTENSION = b"/openshift.io/"
+_SEPARATOR = re.compile(rb"(?<=[^/])/")
 _NAMESPACE_KEY = re.compile(rb"(.*/)namespaces/[a-z0-9-]+")
 _OBJECT = re.compile(rb"((?:services/|[^/.]*\.[^/]*/)?[^/]+/)(?:([^/]+)/)?([^/]+)")
 _MAX_ROOTS = 100
@@ -48,18 +53,20 @@ _MAX_ROOTS = 100
 class ObjectKey(t.NamedTuple):
     """The parts of the etcd key of a Kubernetes object.
 
-    `root` is the API server's `--etcd-prefix`. It and `resource` end with a slash, and `namespace` may be empty.
+    `root` is kube-apiserver's `--etcd-prefix`, and the key begins with `extension` instead if that is set. They and
+    `resource` end with a slash, and `namespace` may be empty.
     """
 
     root: bytes
     resource: bytes
     namespace: bytes
     name: bytes
+    extension: bytes = b""
 
     @property
     def is_container(self) -> bool:
         """Whether the object is a namespace or a CRD, whose deletion removes other objects too."""
-        return self.resource in (NAMESPACES, DEFINITIONS) and not self.namespace
+        return self.resource in (NAMESPACES, DEFINITIONS) and not (self.namespace or self.extension)
 
     @property
     def is_derived(self) -> bool:
@@ -69,7 +76,7 @@ class ObjectKey(t.NamedTuple):
     @property
     def prefixes(self) -> tuple[bytes, ...]:
         """The key prefixes of the object's resource: in its namespace if it has one, and in the whole cluster."""
-        everywhere = self.root + self.resource
+        everywhere = (self.extension or self.root) + self.resource
         if not self.namespace:
             return (everywhere,)
         return everywhere + self.namespace + b"/", everywhere
@@ -83,7 +90,7 @@ class ObjectKey(t.NamedTuple):
         if self.namespace:
             keys.append(self.root + NAMESPACES + self.namespace)
         group, _slash, plural = self.resource[:-1].partition(b"/")
-        if b"." in group:
+        if b"." in group and not self.extension:
             keys.append(self.root + DEFINITIONS + plural + b"." + group)
         return keys
 
@@ -100,47 +107,82 @@ def may_be_container(key: bytes) -> bool:
 
 
 class Layout:
-    """A parser for the keys of Kubernetes objects, which learns the resources and `roots` (each `--etcd-prefix`)."""
+    """A parser for the keys of Kubernetes objects, which learns the resources, the `roots` and the `extensions`."""
 
-    def __init__(self, roots: t.Iterable[bytes] = ()) -> None:
+    def __init__(self, roots: t.Iterable[bytes] = (), extensions: t.Iterable[bytes] = ()) -> None:
         self.roots = {_DEFAULT_ROOT, *roots}
+        self.extensions = {_OPENSHIFT_EXTENSION, *extensions}
         self._resources: Recent[tuple[bytes, bytes], None] = Recent()
 
     def add_object(self, key: bytes) -> None:
         """Learns an API server's key prefix from the key of a Kubernetes object, if the object is a namespace."""
         match = NAMESPACES in key and _NAMESPACE_KEY.fullmatch(key)
-        if match and len(self.roots) < _MAX_ROOTS and not self._root_of(key):
+        if match and len(self.roots) < _MAX_ROOTS and not self._root_of(key) and match[1] != _OPENSHIFT_EXTENSION:
             self.roots.add(match[1])
+
+    def add_extension(self, key: bytes) -> None:
+        """Learns an extension from the key of a Kubernetes object: its first directory that leads to no root."""
+        if self._root_of(key) or len(self.extensions) >= _MAX_ROOTS:
+            return
+        for separator in _SEPARATOR.finditer(key):
+            directory = key[: separator.end()]
+            if not self._leads_to_root(directory):
+                self.extensions.add(directory)
+                return
 
     def parse(self, key: bytes) -> ObjectKey | None:
         """Returns the parts of a Kubernetes object's key, and remembers its resource. None for any other key."""
         root = self._root_of(key)
-        match = root and _OBJECT.fullmatch(key, len(root))
+        extension = b"" if root else self._extension_of(key)
+        if extension:
+            root = self._root_beside(extension)
+        match = root and _OBJECT.fullmatch(key, len(extension or root))
         if not match:
             return None
-        self._resources.store((root, match[1]), None)
-        return ObjectKey(root, match[1], match[2] or b"", match[3])
+        self._resources.store((extension or root, match[1]), None)
+        return ObjectKey(root, match[1], match[2] or b"", match[3], extension)
 
     def parts(self, key: bytes) -> ObjectKey:
         """Returns the parts of a key that is known to belong to a Kubernetes object."""
         return t.cast(ObjectKey, self.parse(key))
 
-    def patterns(self, container: ObjectKey) -> list[str]:
-        """Returns the key patterns that select a namespace or CRD, and all objects that belong to it."""
+    def patterns(self, container: ObjectKey, extensions: t.Iterable[bytes] = ()) -> list[str]:
+        """Returns the key patterns that select a namespace or CRD, and its objects below the root and `extensions`."""
         root = exact_pattern(container.root)
         name = exact_pattern(container.name)
-        own = f"{root}{exact_pattern(container.resource)}{name}"
+        patterns = [f"{root}{exact_pattern(container.resource)}{name}"]
         if container.resource == DEFINITIONS:
             plural, _dot, group = name.partition(".")
-            return [own, f"{root}{group}/{plural}/*"]
-        resources = sorted(
-            exact_pattern(resource) for parent, resource in self._resources.items if parent == container.root
-        )
+            return [*patterns, f"{root}{group}/{plural}/*"]
+        for prefix in (container.root, *sorted(extensions)):
+            patterns += self._namespace_patterns(prefix, name)
+        return patterns
+
+    def _namespace_patterns(self, prefix: bytes, name: str) -> list[str]:
+        """Returns the key patterns that select the objects of the namespace `name` below a root or an extension."""
+        resources = sorted(exact_pattern(resource) for parent, resource in self._resources.items if parent == prefix)
         if any(resource.endswith(f"/{name}/") for resource in resources):
             # A wildcard would select the resource of that name in all namespaces.
-            return [own, *(f"{root}{resource}{name}/*" for resource in resources)]
-        return [own, f"{root}*/{name}/*"]
+            return [f"{exact_pattern(prefix)}{resource}{name}/*" for resource in resources]
+        return [f"{exact_pattern(prefix)}*/{name}/*"]
 
     def _root_of(self, key: bytes) -> bytes:
         """Returns the longest known `--etcd-prefix` with which the key begins; empty if there is none."""
         return max(filter(key.startswith, self.roots), default=b"")
+
+    def _extension_of(self, key: bytes) -> bytes:
+        """Returns the extension with which the key begins; empty if there is none."""
+        # Objects may precede the first namespace, and then their root has looked like an extension.
+        extensions = filter(key.startswith, self.extensions)
+        return max((extension for extension in extensions if not self._leads_to_root(extension)), default=b"")
+
+    def _leads_to_root(self, directory: bytes) -> bool:
+        return any(root.startswith(directory) for root in self.roots)
+
+    def _root_beside(self, extension: bytes) -> bytes:
+        """Returns the root that most likely has the namespaces of an extension. Clusters may share one etcd."""
+        parent = extension[:-1].rpartition(b"/")[0] + b"/"
+        # The default root is assumed, and may be unused.
+        return max(
+            self.roots, key=lambda root: (root.startswith(parent), root == _OPENSHIFT_ROOT, root != _DEFAULT_ROOT, root)
+        )

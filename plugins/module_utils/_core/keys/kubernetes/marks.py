@@ -101,8 +101,9 @@ class Marks:
         return deletion._replace(cause=cause)
 
     def forget(self, key: bytes, range_end: bytes) -> None:
-        """Forgets the marked objects in a range that was deleted without the API server."""
+        """Forgets the marks on a key or a range that was deleted without the API server."""
         if not range_end:
+            self._unmark(key)
             return
         for marked in list(self._unfinished.items):
             if key <= marked and (marked < range_end or range_end == TO_THE_END):

@@ -1,72 +1,106 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists the deletions since a backup, each with the command that undoes it."""
+"""Lists the deletions in a WAL or in a snapshot's own history, each with the command that undoes it."""
 
 from __future__ import annotations
 
-import shlex
 import typing as t
 
 from ...keys.kubernetes.collector import PREPARATION
 from ...keys.restore import count_text, describe_key_count
-from ...options.command_line import extra_variable
+from ...options.variables import PREFIX
 from ...output.lines import table, wrap
 from ...records.keys import DeletionData, HiddenData, SearchData
 from ..run.state import Run
+from .key_commands import omitted_lines, restore_command, source_file
 
 _PATTERNS_IN_ROW = 3
 
 
+class Scope(t.NamedTuple):
+    """The writes that a search has read: when they were made, and the names of their positions.
+
+    `variable` selects a position in `source`, which is a value of etcd_cluster_restore_from.
+    """
+
+    source: str
+    period: str
+    unit: str
+    variable: str
+    # What to do about a deletion that began earlier.
+    if_earlier: str
+
+
+def since_backup(run: Run) -> Scope:
+    if_earlier = "This deletion began before the backup. List it with an older one."
+    return Scope(run.options["restore_from"], "since the backup", "entry", "restore_until", if_earlier)
+
+
+def in_history(file: str) -> Scope:
+    if_earlier = "This deletion began before the history. List it with an older backup."
+    return Scope(file, "in the snapshot's history", "revision", "restore_revision", if_earlier)
+
+
 def search_text(run: Run, search: SearchData) -> str:
     """Returns the part of a key restore's plan that lists the deletions and writes since the backup."""
-    # With etcd_cluster_restore_until, the user has already chosen a deletion.
-    if run.check_mode and not run.options["restore_until"]:
-        return deletions_text(run, search) + _writes_text(search)
-    return _writes_text(search)
+    writes = "\nThe WAL has no put or deletion of the selected keys since the backup.\n"
+    if search["writes"]:
+        writes = writes_text(since_backup(run), search)
+    if lists_deletions(run):
+        return deletions_text(run, search) + writes
+    return writes
+
+
+def lists_deletions(run: Run) -> bool:
+    """Returns whether the plan of a key restore lists deletions. With a target, the user has already chosen one."""
+    return run.check_mode and not (run.options["restore_until"] or run.options["restore_revision"])
 
 
 def deletions_text(run: Run, search: SearchData) -> str:
     """Returns a report of the deletions that a search of the WAL has found, with the commands that undo them."""
+    return report(run, since_backup(run), search, f"The WAL has no {_subject(run)} since this backup.")
+
+
+def report(run: Run, scope: Scope, search: SearchData, if_none: str) -> str:
+    """Returns the deletions that a search has found, with the commands that undo them, or else the text `if_none`."""
     groups = search["deletions"]
-    subject = "deletions of the selected keys" if run.options.get("restore_keys") else "deletions"
     if groups:
-        lines = [f"The {subject} since the backup, the most notable first:", *_group_lines(run, search)]
+        lines = [f"The {_subject(run)} {scope.period}, the most notable first:", *_group_lines(run, scope, search)]
     else:
-        lines = wrap(f"The WAL has no {subject} since this backup. For an earlier one, use an older backup.")
-    lines += ["", *_hidden_lines(run, search["hidden"])]
+        lines = wrap(f"{if_none} For an earlier one, use an older backup.")
+    lines += ["", *_hidden_lines(run, scope, search["hidden"])]
     lines += wrap("Keys that ended with their lease are not listed, and cannot be restored.")
-    omitted = run.options["command_line"]["omitted"]
-    if groups and omitted:
-        lines += wrap(
-            f"Add these arguments of this run, which are not shown because they may hold secrets: {', '.join(omitted)}."
-        )
+    if groups:
+        lines += omitted_lines(run)
     return "\n".join(["", *lines, ""])
 
 
-def _group_lines(run: Run, search: SearchData) -> t.Iterator[str]:
+def _subject(run: Run) -> str:
+    return "deletions of the selected keys" if run.options.get("restore_keys") else "deletions"
+
+
+def _group_lines(run: Run, scope: Scope, search: SearchData) -> t.Iterator[str]:
     """Yields a table of the groups of related deletions, followed by the command that restores each group's keys."""
     groups = search["deletions"]
     rows = [_group_row(number, group) for number, group in enumerate(groups, 1)]
-    yield from table([("#", "Keys", "User", "Stop at", "Last entry", "Deleted"), *rows])
+    yield from table([("#", "Keys", "User", "Stop at", f"Last {scope.unit}", "Deleted"), *rows])
     for number, group in enumerate(groups, 1):
         first_index = (group["until"] or 0) + 1
         period = search["times"].get(str(first_index))
         if period:
             yield f"Group {number} began {period}."
-    yield '"Stop at" is the value of etcd_cluster_restore_until that precedes the group.'
+    yield f'"Stop at" is the value of {PREFIX}{scope.variable} that precedes the group.'
     yield ""
     if any(group["namespaces"] for group in groups):
         yield from wrap(PREPARATION)
     yield "To copy a group's keys into the running cluster and keep all later writes:"
     for number, group in enumerate(groups, 1):
         yield f"    # {number}"
-        for note in _group_caveats(group, groups):
+        for note in _group_caveats(scope, group, groups):
             yield from wrap(note, "    # ", "    # ")
         if group["until"] is not None:
-            until = extra_variable("restore_until", group["until"])
-            command = _restore_command(run, run.options["restore_from"], group["patterns"], *until)
-            yield f"    {command}"
+            yield f"    {restore_command(run, scope.source, group['patterns'], {scope.variable: group['until']})}"
 
 
 def _group_row(number: int, group: DeletionData) -> tuple[str, ...]:
@@ -80,10 +114,10 @@ def _group_row(number: int, group: DeletionData) -> tuple[str, ...]:
     return str(number), str(group["key_count"]), group["user"] or "-", until, str(group["last_index"]), deleted
 
 
-def _group_caveats(group: DeletionData, groups: t.Sequence[DeletionData]) -> t.Iterator[str]:
+def _group_caveats(scope: Scope, group: DeletionData, groups: t.Sequence[DeletionData]) -> t.Iterator[str]:
     """Yields notes on what the restore command for a group of deletions does not bring back."""
     if group["until"] is None:
-        yield "This deletion began before the backup. List it with an older one."
+        yield scope.if_earlier
         return
     if group["pending"]["count"]:
         yield (
@@ -93,7 +127,7 @@ def _group_caveats(group: DeletionData, groups: t.Sequence[DeletionData]) -> t.I
     if group["newer"]["count"]:
         yield (
             f'The last write to {describe_key_count(group["newer"])} came after "Stop at", and does not return. '
-            "To find its entry, select the key with --check."
+            f"To find its {scope.unit}, select the key with --check."
         )
     for number, earlier in enumerate(groups, 1):
         began_earlier = (earlier["until"] or 0) < group["until"]
@@ -101,7 +135,7 @@ def _group_caveats(group: DeletionData, groups: t.Sequence[DeletionData]) -> t.I
             yield f"Group {number} had already deleted objects in this namespace. If you need them, restore it next."
 
 
-def _hidden_lines(run: Run, hidden: HiddenData) -> t.Iterator[str]:
+def _hidden_lines(run: Run, scope: Scope, hidden: HiddenData) -> t.Iterator[str]:
     """Yields a summary of the groups of deletions that the table omits, and how to see them."""
     if not hidden["group_count"]:
         return
@@ -114,34 +148,20 @@ def _hidden_lines(run: Run, hidden: HiddenData) -> t.Iterator[str]:
         places += " and elsewhere"
     yield from wrap(f"{summary} in {places}. To see them, select their keys in check mode:")
     # A directory would need a target, with which check mode lists no deletions.
-    source = run.snapshot["snapshot"]["path"] if run.source.get("selection") else run.options["restore_from"]
-    yield f"    {_restore_command(run, source, hidden['patterns'][:1], '--check')}"
+    source = source_file(run) if scope.source == run.options["restore_from"] else scope.source
+    yield f"    {restore_command(run, source, hidden['patterns'][:1], {}, '--check')}"
 
 
-def _restore_command(run: Run, source: str, patterns: list[str], *options: str) -> str:
-    """Returns an ansible-playbook command that restores the keys matching `patterns` from a backup or a directory."""
-    selection = patterns[0] if len(patterns) == 1 else patterns
-    arguments = [
-        *run.options["command_line"]["arguments"],
-        *extra_variable("restore_from", source),
-        *options,
-        *extra_variable("restore_keys", selection),
-    ]
-    return shlex.join(["ansible-playbook", *arguments])
-
-
-def _writes_text(search: SearchData) -> str:
-    """Returns a table of the puts and deletions of the selected keys since the backup."""
+def writes_text(scope: Scope, search: SearchData) -> str:
+    """Returns a table of the puts and deletions of the selected keys, of which the search must have found some."""
     writes = search["writes"]
-    if not writes:
-        return "\nThe WAL has no put or deletion of the selected keys since the backup.\n"
     rows = [(str(write["index"]), write["action"], write["user"] or "-", write["target"]) for write in writes]
     hidden_count = search["write_count"] - len(writes)
     if hidden_count:
         rows.insert(len(rows) // 2, ("...", "", "", f"{hidden_count} more; select fewer keys to see them"))
     lines = [
-        "Requests for the selected keys since the backup:",
-        *table([("Entry", "Request", "User", "Key"), *rows]),
-        "For the state before one, set etcd_cluster_restore_until to its entry minus 1.",
+        f"Requests for the selected keys {scope.period}:",
+        *table([(scope.unit.capitalize(), "Request", "User", "Key"), *rows]),
+        *wrap(f"For the state before one, set {PREFIX}{scope.variable} to its {scope.unit} minus 1."),
     ]
     return "\n".join(["", *lines, ""])

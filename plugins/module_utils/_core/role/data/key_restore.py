@@ -9,10 +9,11 @@ import typing as t
 
 from ...keys import restore as keys
 from ...keys.kubernetes import collector
+from ...keys.kubernetes.conflicts import conflicts_text
 from ...keys.patterns import patterns_text
 from ...keys.restore import SHOWN_NAMES, count_text, describe_key_count, first_names
 from ...output.lines import wrap
-from ...records.keys import Outcomes
+from ...records.keys import ConflictData, Outcomes
 from ...records.snapshots import HostFile
 from ...refusals import refusal as codes
 from ...refusals.failure import VERIFICATION_FAILED, Failure
@@ -20,6 +21,7 @@ from ...refusals.refusal import Refusal
 from ..run.group import can_connect, query_host
 from ..run.reachability import connected_hosts
 from ..run.state import Run
+from . import key_history
 
 WITHOUT_LIST = "Without a WAL, you can still copy keys from the backup itself: set\netcd_cluster_restore_keys.\n"
 _PLANNED = {
@@ -27,6 +29,7 @@ _PLANNED = {
     keys.OVERWRITE: "~ Overwrite {}, with another value in the cluster:",
     keys.DIFFERENT: "! Keep {}, with another value in the cluster:",
     keys.TERMINATING: "! Keep {}, marked for deletion in the cluster:",
+    keys.REASSIGNED: "! Keep {}, now allocated to another object:",
     keys.LEASE_GONE: "! Skip {} whose lease no longer exists:",
 }
 
@@ -62,7 +65,9 @@ def takes_backup(run: Run, outcomes: Outcomes) -> bool:
 def plan_text(run: Run, last_index: int | None, verification: str, outcomes: Outcomes) -> str:
     """Returns the plan of a key restore. `last_index` is the last replayed WAL entry, or None without a replay."""
     state = f"replayed to entry {last_index}. {verification}"
-    if last_index is None:
+    if run.options["restore_revision"]:
+        state = f"at revision {run.options['restore_revision']}"
+    elif last_index is None:
         state = f"as of {run.snapshot_contents['time']}, without later puts (etcd_cluster_restore_until is not set)"
     lines = wrap(f"{_source_text(run)}, {state}", "Source: ", "        ")
     lines.append(f"Keys:   {patterns_text(run.options['restore_keys'])}")
@@ -92,6 +97,9 @@ def changes(run: Run) -> t.Iterator[str]:
 
 def planned_notes(run: Run) -> t.Iterator[str]:
     """Yields the summary's notes on the selected keys that the plan does not restore. They also apply in check mode."""
+    if run.desired["saves_history"] and run.check_mode:
+        yield key_history.TIME_IS_SHORT
+        return
     if not run.options.get("restore_keys"):
         yield "No key was restored, because etcd_cluster_restore_keys is not set. Run the command of a listed group."
         return
@@ -134,7 +142,7 @@ def written_notes(run: Run) -> t.Iterator[str]:
 
 def interruption_text(written: Outcomes) -> str:
     """Returns the message for a key restore that has stopped partway, with the number of keys written so far."""
-    count = sum(written[outcome]["count"] for outcome in (keys.CREATE, keys.OVERWRITE) if outcome in written)
+    count = keys.count_writes(written)
     return f"The restore has stopped after writing at least {count_text(count)}. The same command writes the rest."
 
 
@@ -154,6 +162,14 @@ def loss_failure(written: Outcomes) -> Failure | None:
     lost = describe_key_count(written[keys.OBJECT_LOST], SHOWN_NAMES)
     message = f"after the restore, Kubernetes has deleted, replaced or begun to delete {lost}"
     return Failure(VERIFICATION_FAILED, message, collector.AFTER_LOSS)
+
+
+def conflict_failure(run: Run, found: t.Sequence[ConflictData]) -> Failure | None:
+    """Returns a failure if restored objects share allocated values with others, unless the user has accepted that."""
+    if not found or codes.ALLOCATION_CONFLICT in run.options["accept"]:
+        return None
+    message = f"the keys are restored, but during the run, {conflicts_text(found)} too"
+    return Failure(VERIFICATION_FAILED, message, "Delete one object of each pair, and create it again with kubectl.")
 
 
 def _source_text(run: Run) -> str:

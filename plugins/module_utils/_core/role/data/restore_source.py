@@ -12,12 +12,13 @@ import typing as t
 from ...archive.histories import Cluster
 from ...archive.listing import Location, listing_text
 from ...backup.point_in_time import END
+from ...keys.patterns import as_variable
 from ...options.command_line import extra_variable
-from ...output.lines import table
+from ...output.lines import table, wrap
 from ...records.snapshots import FoundFile, ListedBackup, Listing
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import advise
+from ...refusals.advice import Text, advise, in_order
 from ...refusals.refusal import Refusal
 from ...state.peer_urls import addresses
 from ..run.reachability import connected_hosts
@@ -34,6 +35,7 @@ _CHOOSE = (
     "Choose the latest one from before the loss, and use {}. A newer one may already lack the data. With --check, the "
     "plan lists the deletions since that backup."
 )
+_SAVE_HISTORY = "If etcd may still have the keys in its history, run {} without variables now, before a compaction."
 
 
 def searched_hosts(run: Run) -> list[Run]:
@@ -81,23 +83,48 @@ def no_snapshot_refusal(run: Run, on_controller: Listing, on_hosts: t.Mapping[st
     else:
         code = codes.INVALID_VARIABLE
         message = "etcd_cluster_restore_from is not set"
-    problems = [f"{host} is unreachable" for host in run.group if host not in on_hosts]
-    for host, listing in {CONTROLLER: on_controller, **on_hosts}.items():
-        if listing["problem"]:
-            problems.append(f"{listing['problem']} on {host}")
-    if problems:
-        message += f" ({'; '.join(problems)})"
+    message += _unlisted_text(run, on_controller, on_hosts)
     if not backups:
         directories = [run.options["backup_dir"], *(run.of(host).options["backup_host_dir"] for host in on_hosts)]
         places = " or ".join(directory for directory in dict.fromkeys(directories) if directory)
         step = "Copy a snapshot to the controller, and set etcd_cluster_restore_from to its path."
-        return Refusal(code, f"{message}, and no backup was found in {places}", step)
-    rows = [_backup_row(place, backup) for place, backup in backups[:_MAX_ROWS]]
-    lines = [f"{message}. The backups are:", *table([_HEAD, *rows])]
+        return Refusal(code, f"{message}, and no backup was found in {places}", _after_saving_history(run, step))
+    lines = [f"{message}. The backups are:", *_backup_table(backups), f"There are {len(backups)} in all"]
+    choice = advise(_CHOOSE, terms.setting("restore_from", "FILE"))
+    return Refusal(code, "\n".join(lines), _after_saving_history(run, choice))
+
+
+def _after_saving_history(run: Run, step: Text) -> Text:
+    """Returns the next step for a missing backup, which in a key restore follows the advice to save the history."""
+    if not run.operation.copies_keys:
+        return step
+    return in_order(advise(_SAVE_HISTORY, terms.playbook("restore_keys")), step)
+
+
+def older_backups_text(run: Run, on_controller: Listing, on_hosts: t.Mapping[str, Listing]) -> str:
+    """Returns the list of the backups in which a user can look for deletions that precede the cluster's history."""
+    backups = _available_backups(run, on_controller, on_hosts)
+    unlisted = _unlisted_text(run, on_controller, on_hosts)
+    if not backups:
+        return "\n".join(["", *wrap(f"No backup was found for earlier deletions{unlisted}."), ""])
+    heading = f"For an earlier deletion, run this with -e etcd_cluster_restore_from=FILE and a backup{unlisted}:"
+    return "\n".join(["", *wrap(heading), *_backup_table(backups), ""])
+
+
+def _unlisted_text(run: Run, on_controller: Listing, on_hosts: t.Mapping[str, Listing]) -> str:
+    """Returns a parenthesis on the machines whose backups could not be listed, or "" if there are none."""
+    problems = [f"{host} is unreachable" for host in run.group if host not in on_hosts]
+    for host, listing in {CONTROLLER: on_controller, **on_hosts}.items():
+        if listing["problem"]:
+            problems.append(f"{listing['problem']} on {host}")
+    return f" ({'; '.join(problems)})" if problems else ""
+
+
+def _backup_table(backups: t.Sequence[tuple[str, ListedBackup]]) -> list[str]:
+    lines = table([_HEAD, *(_backup_row(place, backup) for place, backup in backups[:_MAX_ROWS])])
     if len(backups) > _MAX_ROWS:
         lines.append(f"    and {len(backups) - _MAX_ROWS} older ones")
-    lines.append(f"There are {len(backups)} in all")
-    return Refusal(code, "\n".join(lines), advise(_CHOOSE, terms.setting("restore_from", "FILE")))
+    return lines
 
 
 def _available_backups(
@@ -151,7 +178,7 @@ def _command_for_end(run: Run, source: str) -> str:
     repeated = run.options["command_line" if run.operation.copies_keys else "whole_command_line"]
     arguments = ["ansible-playbook", *repeated["arguments"]]
     if run.options.get("restore_keys"):
-        arguments += extra_variable("restore_keys", run.options["restore_keys"])
+        arguments += extra_variable("restore_keys", as_variable(run.options["restore_keys"]))
     command = shlex.join([*arguments, *extra_variable("restore_from", source), *extra_variable("restore_until", END)])
     omitted = ", ".join(repeated["omitted"])
     if omitted:
@@ -170,12 +197,22 @@ def no_target_refusal(location: Location) -> Refusal:
     )
 
 
+def needs_file_refusal(location: Location) -> Refusal:
+    return Refusal(
+        codes.INVALID_VARIABLE,
+        f"etcd_cluster_restore_revision selects a state of one snapshot, but {location.directory} is a directory",
+        "Set etcd_cluster_restore_from to a file in it, or use etcd_cluster_restore_until instead.",
+    )
+
+
 def encrypts_backup(run: Run) -> bool:
     """Returns whether the run may save an encrypted backup on the controller."""
     options = run.options
     operation = run.operation
     if not options.get("backup_recipients"):
         return False
+    if run.desired["saves_history"]:
+        return True
     if operation.copies_keys:
         return options["backup_before_change"] and codes.KEYS_DIFFER in options["accept"]
     if operation.only_backs_up or operation.uses_survivor:

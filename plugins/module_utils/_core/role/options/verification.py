@@ -18,6 +18,11 @@ from ..install.addresses import address_warnings
 from ..run.operations import operation_of
 from .discovered import Discovered
 
+_REVISION_OF_WHOLE_RESTORE = (
+    "etcd_cluster_restore_revision applies only to selected keys, and a whole restore has the backup's last state. "
+    "Unset it, or run quorum.etcd.restore_keys with etcd_cluster_restore_keys."
+)
+
 
 class Inputs(t.NamedTuple):
     """A host's variables, and the facts about the host and the controller against which they are verified."""
@@ -97,4 +102,6 @@ def _invalid_input(inputs: Inputs) -> list[Refusal]:
         if not inputs.parsed.errors:
             settings = inputs.options["desired"]["settings"]
     problems = entry_points.problems(scope, inputs.parsed, inputs.secrets, settings, inputs.controller)
+    if operation_of(inputs.options).restores_file and inputs.options.get("restore_revision"):
+        problems.append(_REVISION_OF_WHOLE_RESTORE)
     return [*refusals, *invalid_variables(problems)]

@@ -88,6 +88,7 @@ def _mode(options: Options, operation: ops.Operation, check_mode: bool, is_forei
     """Returns what this run manages and whether it may write. The entry points share their task files."""
     lacks_consent = operation.uses_survivor and not options["recover_from"]
     only_lists = operation.copies_keys and not options.get("restore_keys")
+    has_source = any(map(options.get, ("restore_from", "restore_until", "restore_revision")))
     renew = "due"
     if operation.rotates_certificates:
         renew = "ca" if options["rotate_ca"] else "all"
@@ -95,6 +96,7 @@ def _mode(options: Options, operation: ops.Operation, check_mode: bool, is_forei
         "entry_point": operation.name,
         "check_mode": check_mode,
         "read_only": check_mode or operation.is_preview or lacks_consent or only_lists,
+        "saves_history": only_lists and not has_source,
         "is_foreign": is_foreign,
         "manages_host": operation.deploys and not is_foreign,
         "manages_authentication": operation.enables_authentication and not is_foreign,

@@ -1,0 +1,96 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the Kubernetes objects of a restore whose allocated values other objects have got since."""
+
+from __future__ import annotations
+
+import ipaddress
+import typing as t
+from collections import defaultdict
+
+from ...records.keys import ConflictData
+from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import advise
+from ...refusals.refusal import Refusal
+from ..patterns import exact_pattern, printable
+from .allocations import POD_RANGE, Allocation
+
+_NAMED_CONFLICTS = 10
+
+
+class Conflicts:
+    """The allocations of the objects to restore in one Kubernetes cluster, compared with those of its live objects."""
+
+    def __init__(self) -> None:
+        self._restored: set[bytes] = set()
+        # For each kind and value, the holder in the source and the restored keys that record it.
+        self._wanted: dict[str, dict[str, list[tuple[bytes, bytes]]]] = defaultdict(lambda: defaultdict(list))
+        self._keys_by_holder: dict[bytes, set[bytes]] = defaultdict(set)
+        self._found: dict[tuple[Allocation, bytes], set[bytes]] = defaultdict(set)
+
+    def add_restored(self, key: bytes, allocations: t.Iterable[Allocation]) -> None:
+        """Notes an object that will be written. All of them must precede the live objects."""
+        self._restored.add(key)
+        for kind, value, holder in allocations:
+            self._wanted[kind][value].append((holder, key))
+            self._keys_by_holder[holder].add(key)
+
+    def add_live(self, allocations: t.Iterable[Allocation]) -> None:
+        """Compares the allocations that an object in the cluster records."""
+        for live in allocations:
+            # A holder that is restored itself gets its earlier values back.
+            if live.holder in self._restored:
+                continue
+            for value in self._overlapping_values(live):
+                for holder, key in self._wanted[live.kind][value]:
+                    if holder != live.holder:
+                        self._found[Allocation(live.kind, value, holder), live.holder].add(key)
+
+    def found(self) -> list[ConflictData]:
+        """Returns the conflicts. Each has the keys that take the value, or record another value of the same holder."""
+        return [
+            {
+                "value": f"{wanted.kind} {printable(wanted.value.encode())}",
+                "restored": printable(wanted.holder),
+                "holder": printable(live_holder),
+                "patterns": sorted(map(exact_pattern, keys | self._keys_by_holder[wanted.holder])),
+            }
+            for (wanted, live_holder), keys in sorted(self._found.items())
+        ]
+
+    def _overlapping_values(self, live: Allocation) -> list[str]:
+        wanted = self._wanted[live.kind]
+        if live.kind == POD_RANGE:
+            network = ipaddress.ip_network(live.value)
+            return [value for value in wanted if network.overlaps(ipaddress.ip_network(value))]
+        return [live.value] if live.value in wanted else []
+
+
+def is_reassigned(restored: t.Iterable[Allocation], live: t.Iterable[Allocation]) -> bool:
+    """Returns whether an object, such as an IPAddress or a volume, now records its value for another holder."""
+    holders = {(kind, value): holder for kind, value, holder in restored}
+    return any(holders.get((kind, value), holder) != holder for kind, value, holder in live)
+
+
+def conflicts_text(conflicts: t.Sequence[ConflictData]) -> str:
+    """Names the value and both objects of the first conflicts."""
+    texts = ["the {value} of {restored} now belongs to {holder}".format(**conflict) for conflict in conflicts]
+    if len(texts) > _NAMED_CONFLICTS:
+        texts[_NAMED_CONFLICTS:] = [f"and {len(texts) - _NAMED_CONFLICTS} more"]
+    return "; ".join(texts)
+
+
+def conflict_refusal(conflicts: t.Sequence[ConflictData], has_rest: bool) -> Refusal:
+    """Returns the refusal for conflicts. `has_rest` means that a command for the other keys was printed."""
+    return Refusal(
+        codes.ALLOCATION_CONFLICT,
+        f"{conflicts_text(conflicts)}. Kubernetes would not resolve such a duplicate",
+        advise(
+            "{}To restore such an object, first make the newer one give up the value, and run this again. A Service "
+            "gets other values if you delete and create it. Only to let both objects have the value, use {}.",
+            "To restore the rest, run the command above. " if has_rest else "",
+            terms.accept(codes.ALLOCATION_CONFLICT),
+        ),
+    )

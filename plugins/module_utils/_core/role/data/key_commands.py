@@ -1,0 +1,60 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Builds the commands that a key restore prints."""
+
+from __future__ import annotations
+
+import shlex
+import typing as t
+
+from ...keys.patterns import EXCEPT, as_variable
+from ...keys.restore import count_writes
+from ...options.command_line import extra_variable
+from ...output.lines import wrap
+from ...records.keys import ConflictData, Outcomes
+from ..run.state import Run
+
+
+def source_file(run: Run) -> str:
+    """Returns the value of etcd_cluster_restore_from for the run's backup, which it may have found in a directory."""
+    if run.source.get("selection"):
+        return run.snapshot["snapshot"]["path"]
+    return run.options["restore_from"]
+
+
+def restore_command(
+    run: Run, source: str, patterns: list[str], variables: t.Mapping[str, object], *options: str
+) -> str:
+    """Returns an ansible-playbook command that restores the keys matching `patterns` from a backup or a directory.
+
+    It also has the command line `options`, and those of the role's `variables` that are not blank.
+    """
+    arguments = [*run.options["command_line"]["arguments"], *extra_variable("restore_from", source), *options]
+    for name, value in {**variables, "restore_keys": as_variable(patterns)}.items():
+        if value:
+            arguments += extra_variable(name, value)
+    return shlex.join(["ansible-playbook", *arguments])
+
+
+def omitted_lines(run: Run) -> list[str]:
+    """Returns a note on the arguments of this run that the printed commands lack, if any."""
+    omitted = ", ".join(run.options["command_line"]["omitted"])
+    if not omitted:
+        return []
+    return wrap(f"Add these arguments of this run, which are not shown because they may hold secrets: {omitted}.")
+
+
+def without_conflicts_text(run: Run, conflicts: t.Sequence[ConflictData], outcomes: Outcomes) -> str:
+    """Returns the command that repeats this run without the conflicting objects, or "" if it would write nothing."""
+    options = run.options
+    exceptions = sorted({EXCEPT + pattern for conflict in conflicts for pattern in conflict["patterns"]})
+    if len(exceptions) >= count_writes(outcomes):
+        return ""
+    variables = {
+        "restore_until": options["restore_until"],
+        "restore_revision": options["restore_revision"],
+        "accept": ",".join(options["accept"]),
+    }
+    command = restore_command(run, options["restore_from"], [*options["restore_keys"], *exceptions], variables)
+    return "\n".join(["", "To restore the keys that cause no conflict:", f"    {command}", *omitted_lines(run), ""])

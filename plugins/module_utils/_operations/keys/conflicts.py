@@ -1,0 +1,94 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares the allocated values of the Kubernetes objects to restore with those of the objects in the cluster."""
+
+from __future__ import annotations
+
+import typing as t
+from collections import defaultdict
+
+from ..._core.keys import restore as rules
+from ..._core.keys.kubernetes.allocations import RESOURCES, Allocation, allocations_of
+from ..._core.keys.kubernetes.conflicts import Conflicts, is_reassigned
+from ..._core.keys.kubernetes.layout import Layout, ObjectKey
+from ..._core.keys.restore import Record, Tally
+from ..._core.records.keys import ConflictData
+from ..._formats.kubernetes_objects import read_object
+from .keyspace import Keyspace
+
+
+class ConflictSearch:
+    """A search for the values that restored objects share with others. The methods raise Refused and EtcdError."""
+
+    def __init__(self, keyspace: Keyspace, layout: Layout) -> None:
+        self._keyspace = keyspace
+        self._layout = layout
+        # Both by root.
+        self._conflicts: dict[bytes, Conflicts] = defaultdict(Conflicts)
+        self._resources: dict[bytes, set[bytes]] = defaultdict(set)
+        self._unreadable = Tally()
+
+    def add(self, record: Record, outcome: str) -> str:
+        """Notes the outcome that is planned for a record, and returns the outcome to report, such as REASSIGNED."""
+        parts = self._parts_with_allocations(record.key)
+        if parts is None:
+            return outcome
+        if outcome == rules.DIFFERENT:
+            restored = _read_allocations(record.key, parts, record.value)
+            live = _read_allocations(record.key, parts, self._keyspace.read(record.key) or b"")
+            return rules.REASSIGNED if is_reassigned(restored or (), live or ()) else outcome
+        if outcome in (rules.CREATE, rules.OVERWRITE):
+            restored = self._allocations("to restore", record.key, parts, record.value)
+            self._conflicts[parts.root].add_restored(record.key, restored)
+            if restored:
+                self._resources[parts.root].update((parts.resource, *RESOURCES[parts.resource].counterparts))
+        return outcome
+
+    def add_written(self, key: bytes) -> None:
+        """Notes a key that the restore has written, with the value that it has now."""
+        value = self._parts_with_allocations(key) and self._keyspace.read(key)
+        if value:
+            self.add(Record(key, value), rules.CREATE)
+
+    def search(self) -> list[ConflictData]:
+        """Reads the cluster's objects that could have the values of the added records, and returns the conflicts."""
+        found = []
+        for root, resources in sorted(self._resources.items()):
+            for resource in sorted(resources):
+                self._compare_live(self._conflicts[root], root + resource)
+            found += self._conflicts[root].found()
+        return found
+
+    def warnings(self) -> t.Iterator[str]:
+        """Yields warnings about the objects that the search could not read."""
+        for place, keys in self._unreadable.outcomes.items():
+            yield (
+                f"Not checked for duplicate IP addresses, ports, volumes or names: {rules.describe_key_count(keys)} "
+                f"{place}. Such an object is encrypted or cannot be decoded, so compare it with kubectl."
+            )
+
+    def _compare_live(self, conflicts: Conflicts, prefix: bytes) -> None:
+        for key, value in self._keyspace.read_prefix(prefix):
+            parts = self._parts_with_allocations(key)
+            if parts:
+                conflicts.add_live(self._allocations("in the cluster", key, parts, value))
+
+    def _parts_with_allocations(self, key: bytes) -> ObjectKey | None:
+        """Returns the parts of an object's key, or None unless its resource has allocated values."""
+        parts = self._layout.parse(key)
+        if parts and parts.resource in RESOURCES and not parts.extension:
+            return parts
+        return None
+
+    def _allocations(self, place: str, key: bytes, parts: ObjectKey, value: bytes) -> set[Allocation]:
+        """Returns an object's allocations. If it is unreadable, returns none, and notes it under `place`."""
+        allocations = _read_allocations(key, parts, value)
+        if allocations is None:
+            self._unreadable.add(place, key)
+        return allocations or set()
+
+
+def _read_allocations(key: bytes, parts: ObjectKey, value: bytes) -> set[Allocation] | None:
+    fields = read_object(value, RESOURCES[parts.resource].message)
+    return None if fields is None else allocations_of(key, parts, fields)

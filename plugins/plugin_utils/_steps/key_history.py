@@ -1,0 +1,100 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Saves the history of the running cluster's keys, and searches the history of a backup."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+from pathlib import Path
+
+from ...module_utils._core.backup.snapshots import Snapshot
+from ...module_utils._core.output.lines import wrap
+from ...module_utils._core.records.keys import KeyHistoryData
+from ...module_utils._core.role.data import key_history
+from ...module_utils._core.role.data.restore_source import older_backups_text
+from ...module_utils._operations.backup.backups import staging_file, store_snapshot
+from ...module_utils._operations.backup.encrypted import store_encrypted
+from ...module_utils._operations.backup.snapshot_records import parse_members
+from ...module_utils._operations.backup.verification import path_error, require_unchanged
+from ...module_utils._operations.keys.history import search_history
+from .. import _plaintext
+from .._action import Result
+from .._progress import progress
+from .._scope import QUERY_HOST, reads
+from .._step import Call, Step
+from . import protections, restore_source, snapshot_files
+
+
+@reads(QUERY_HOST)
+def save(step: Step) -> Result:
+    """Saves a snapshot on the controller, and lists its deletions and the earlier backups. No host is changed."""
+    run = step.run
+    step.require(key_history.check_directory(run))
+    protections.require_recipients(step, run)
+    result: Result = {}
+    if run.check_mode:
+        step.add_plan(key_history.plan_text(run))
+    else:
+        result = _save_and_list(step)
+    on_controller, on_hosts = restore_source.list_all_backups(step, run, counts_keys=False)
+    on_controller["backups"] = [backup for backup in on_controller["backups"] if backup["path"] != result.get("path")]
+    step.show(older_backups_text(run, on_controller, on_hosts))
+    return result
+
+
+def _save_and_list(step: Step) -> Result:
+    """Takes and stores the snapshot, and shows its deletions. Returns them with the snapshot's path."""
+    run = step.run
+    directory = key_history.directory(run)
+    try:
+        with _stored_snapshot(step, directory) as (path, plain_path):
+            step.add_plan(key_history.plan_text(run))
+            step.show(f"The history is saved in {path}.")
+            with progress(lambda: "Searching the history"):
+                history = search_history(plain_path)
+    except OSError as error:
+        raise path_error(directory, error) from error
+    step.show(key_history.history_text(run, path, history))
+    for note in key_history.saved_notes(run, path):
+        step.show("\n".join(wrap(note)))
+    return {"path": path, "history": history}
+
+
+@contextlib.contextmanager
+def _stored_snapshot(step: Step, directory: str) -> t.Iterator[tuple[str, str]]:
+    """Stores a new snapshot in the directory, encrypted for any recipients. Yields its path and a plain file."""
+    recipients = step.run.options["backup_recipients"]
+    # The backup directory is private too, and `staging_file` would create it with the default mode.
+    Path(directory).parent.mkdir(0o700, parents=True, exist_ok=True)
+    if not recipients:
+        with staging_file(directory, 0) as path:
+            stored = store_snapshot(_take_snapshot(step, path), directory)
+        yield stored.path, stored.path
+        return
+    # The backup directory may be mirrored off-site, so it never has plaintext.
+    with _plaintext.temporary_directory() as work_dir, staging_file(work_dir, 0) as path:
+        yield store_encrypted(_take_snapshot(step, path), directory, recipients).path, path
+
+
+def _take_snapshot(step: Step, path: str) -> Snapshot:
+    """Takes a snapshot on the step's host, which verifies it, and fetches it to the controller's `path`."""
+    Path(path).touch(0o600)
+    call = step.etcd("member_keys", state="saved", dest=path, stall_timeout=step.run.options["stall_timeout"])
+    fields = step.call(call)["snapshot"]
+    require_unchanged(path, fields["sha256"], "the snapshot")
+    return Snapshot(**{**fields, "path": path, "members": parse_members(fields["members"])})
+
+
+def search(step: Step) -> KeyHistoryData:
+    """Searches the history of the run's backup, on the machine that has its file."""
+    run = step.run
+    patterns = run.options.get("restore_keys") or []
+    revision = key_history.selected_revision(run)
+    on_host = run.snapshot_contents["on_host"]
+    if on_host:
+        args = {"state": "searched", "path": on_host["path"], "patterns": patterns, "revision": revision}
+        return t.cast(KeyHistoryData, step.call(Call("member_keys", args, host=on_host["host"]))["found"])
+    with snapshot_files.on_controller(step) as file, progress(lambda: "Searching the history"):
+        return search_history(file, patterns, revision)

@@ -1,0 +1,159 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Accidents in Kubernetes are undone from etcd's history, by following the output. The tests share the cluster."""
+
+from __future__ import annotations
+
+import json
+import time
+
+import pytest
+
+from tests.integration.real_clients.control_plane import control_plane
+from tests.integration.real_clients.namespaces import SECRET_VALUE, Namespace, routine_deletions
+from tests.integration.real_clients.test_deleted_namespace import DEPENDENTS, add_databases
+from tests.support.leaks import leaks
+from tests.support.printed_commands import play_in_shell, run_in_shell, undo_commands
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
+
+SETTLING_SECONDS = 20
+"""The time that the controllers get to delete the restored objects again, after the playbook's own wait."""
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    with control_plane(tmp_path_factory.mktemp("kubernetes")) as made:
+        made.kubectl.define_databases()
+        yield made
+
+
+def commands_in(output):
+    return undo_commands(output, "restore_revision")
+
+
+def command_for(site, text):
+    """Lists the deletions, compacts the history, and returns the first command that has the text."""
+    listing = play_in_shell(site, "restore_keys")
+    site.compact()
+    assert leaks(listing, {SECRET_VALUE: "a Secret"}) == {}
+    return next(command for command in commands_in(listing) if text in command)
+
+
+def run_after_restart(site, command):
+    assert "would_be_garbage_collected" in run_in_shell(site, command, succeeds=False)
+    site.restart_manager()
+    run_in_shell(site, command)
+    time.sleep(SETTLING_SECONDS)
+
+
+def create(site, kind, name, namespace="default", version="v1", **fields):
+    manifest = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **fields}
+    return json.loads(site.kubectl(f"create -n {namespace} --filename - --output json", json.dumps(manifest)))
+
+
+def revision_of(site, key):
+    answer = json.loads(site.shell("etcd1", f"etcdctl.sh get {key} --write-out json"))
+    return answer["kvs"][0]["mod_revision"] if "kvs" in answer else None
+
+
+def test_a_namespace_returns_with_its_uids(site):
+    shop = Namespace(site.api_server, "shop")
+    jobs = Namespace(site.api_server, "jobs")
+    shop.create()
+    jobs.create()
+    site.kubectl.add_databases("shop")
+    site.kubectl("create -n shop deployment web --image never-pulled --replicas 2")
+    site.kubectl("expose -n shop deployment web --port 80")
+    shop.add_secrets(range(20))
+    owned = f"databases,{DEPENDENTS} -n shop"
+    expected = shop.contents(), site.kubectl.uids(owned)
+    site.compact()
+
+    with routine_deletions(jobs):
+        shop.delete()
+        listing = play_in_shell(site, "restore_keys")
+        site.compact()
+        run_after_restart(site, commands_in(listing)[0])
+
+    assert (shop.contents(), site.kubectl.uids(owned)) == expected
+    assert shop.phase() == "Active"
+
+
+def test_a_definition_returns_with_its_resources_and_their_dependents(site):
+    add_databases(site, "defined")
+    objects = f"customresourcedefinitions,databases,{DEPENDENTS} -n defined"
+    uids = site.kubectl.uids(objects)
+    site.kubectl("delete crd databases.example.com")
+    site.kubectl.wait_for(f"{DEPENDENTS} -n defined", 0)
+    run_after_restart(site, command_for(site, "databases.example.com"))
+    assert site.kubectl.uids(objects) == uids
+
+
+@pytest.mark.follows("allocation_conflict")
+def test_a_restored_object_takes_no_address_port_or_volume_of_a_newer_one(site):
+    space = Namespace(site.api_server, "taken")
+    space.create()
+    storage = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
+    volume = {**storage, "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/data"}}
+    claim = {**storage, "resources": {"requests": {"storage": "1Gi"}}, "volumeName": "disk"}
+    create(site, "PersistentVolume", "disk", spec=volume)
+    create(site, "PersistentVolumeClaim", "data", "taken", spec=claim)
+    web = create(site, "Service", "web", "taken", spec={"type": "NodePort", "ports": [{"port": 80}]})["spec"]
+    create(site, "Service", "free", "taken", spec={"type": "NodePort", "ports": [{"port": 80}]})
+    create(site, "ConfigMap", "settings", "taken")
+    site.kubectl("wait -n taken pvc/data --for=jsonpath={.status.phase}=Bound")
+    everything = site.kubectl.uids("services,pvc,configmaps -n taken --field-selector metadata.name!=kube-root-ca.crt")
+    space.delete()
+    command = command_for(site, "/taken/")
+
+    create(site, "Service", "address", spec={"clusterIP": web["clusterIP"], "ports": [{"port": 80}]})
+    create(site, "Service", "port", spec={"type": "NodePort", "ports": [{**web["ports"][0], "protocol": "UDP"}]})
+    site.kubectl("""patch pv disk --type json -p '[{"op": "remove", "path": "/spec/claimRef"}]'""")
+    create(site, "PersistentVolumeClaim", "newer", spec=claim)
+    site.kubectl("wait pvc/newer --for=jsonpath={.status.phase}=Bound")
+    address_key = f"/registry/ipaddresses/{web['clusterIP']}"
+    address_revision = revision_of(site, address_key)
+    site.restart_manager()
+
+    refused = run_in_shell(site, f"{command} -e etcd_cluster_accept=keys_differ", succeeds=False)
+    cause = refused.partition("allocation_conflict")[2]
+    for name in ("specs/taken/web", "specs/default/address", "specs/default/port", "taken/data", "default/newer"):
+        assert name in cause
+    assert space.phase() is None
+
+    run_in_shell(site, commands_in(refused)[0])
+    objects = "services,pvc,configmaps -n taken --field-selector metadata.name!=kube-root-ca.crt"
+    assert site.kubectl.uids(objects) == {name: everything[name] for name in ("Service/free", "ConfigMap/settings")}
+    assert revision_of(site, address_key) == address_revision
+
+    site.kubectl("delete service/address service/port pvc/newer")
+    site.kubectl("""patch pv disk --type json -p '[{"op": "remove", "path": "/spec/claimRef"}]'""")
+    run_in_shell(site, command)
+    assert site.kubectl.uids(objects) == everything
+
+
+def test_the_pod_range_of_a_node_and_the_name_of_a_definition_are_not_taken(site):
+    def define(plural):
+        names = {"plural": plural, "kind": plural.title(), "shortNames": ["short"]}
+        schema = {"openAPIV3Schema": {"type": "object"}}
+        versions = [{"name": "v1", "served": True, "storage": True, "schema": schema}]
+        spec = {"group": "example.org", "names": names, "scope": "Cluster", "versions": versions}
+        name = f"{plural}.example.org"
+        create(site, "CustomResourceDefinition", name, version="apiextensions.k8s.io/v1", spec=spec)
+        site.kubectl(f"wait crd/{name} --for=condition=Established")
+
+    define("olds")
+    create(site, "Node", "old", spec={"podCIDRs": ["10.244.1.0/24"]})
+    site.play("backup")
+    site.kubectl("delete crd/olds.example.org node/old")
+    define("news")
+    create(site, "Node", "new", spec={"podCIDRs": ["10.244.0.0/23"]})
+    backup = str(max(site.folder.glob("etcd-backups/etcd/*.db")))
+
+    refused = site.failure("restore_keys", restore_from=backup, restore_keys=["*/minions/*", "*/olds.example.org"])
+
+    assert refused["refusal"]["code"] == "allocation_conflict"
+    for name in ("minions/old", "minions/new", "olds.example.org", "news.example.org"):
+        assert name in refused["refusal"]["message"]
