@@ -27,5 +27,14 @@ def custom(uid, *owners, is_marked=False):
     return json.dumps({"metadata": metadata}).encode()
 
 
-def lease(holder):
-    return b"k8s\0" + encode("KubernetesLeaseEnvelope", {"raw": {"spec": {"holderIdentity": holder}}})
+def lease(holder, renewed_at=0):
+    spec = {"holderIdentity": holder, "renewTime": {"seconds": renewed_at}}
+    return b"k8s\0" + encode("KubernetesLeaseEnvelope", {"raw": {"spec": spec}})
+
+
+def stored_as(encoding, kind, **fields):
+    """Returns an object with these fields, as `json` or as the Protobuf message `kind`."""
+    if encoding == "json":
+        return json.dumps({"metadata": {"uid": "u"}, **fields}).encode()
+    metadata = encode("KubernetesObject", {"metadata": {"uid": "u"}})
+    return b"k8s\0" + encode("KubernetesUnknown", {"raw": metadata + encode(kind, fields)})

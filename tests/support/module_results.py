@@ -74,6 +74,7 @@ WRITTEN = {
     "member_data remove_leftovers": {"changed": False, "disks": [], "diff": {}},
     "member_service dependents_recorded": {"changed": False},
     "member_keys planned": {**_KEYS, "changed": False, "owned": [], "managers": {}, "staged": PLANNED_WRITES},
+    "member_keys saved": {"changed": False},
     "member_keys searched": {"changed": False, "found": EMPTY_HISTORY},
     "member_keys written": {**_KEYS, "changed": True},
     "member_replay": {"changed": False, "logs": []},

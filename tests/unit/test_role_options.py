@@ -443,7 +443,20 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     "etcd_cluster_restore_from": [("/", "It must be an absolute path on the controller")],
     "etcd_cluster_restore_until": [("14:00", "It must be a Raft index"), ("2027-01-02T14:00", "no zone")],
     "etcd_cluster_backup_wal_interval": [(9, "from 10"), (-1, "from 10"), (60, "etcd_cluster_backup_schedule")],
-    "etcd_cluster_restore_keys": [(value, "It must be a key pattern") for value in ("", None, [], ["/a", " "], 7)],
+    "etcd_cluster_restore_revision": [(value, "It must be a revision") for value in (0, -1, "end", 1.5)],
+    "etcd_cluster_restore_keys": [
+        (value, "It must be a key pattern")
+        for value in (
+            "",
+            None,
+            [],
+            ["/a", " "],
+            7,
+            [{"except": "/a"}],
+            ["/a", {"exclude": "/b"}],
+            ["/a", {"except": 7}],
+        )
+    ],
     "etcd_cluster_backup_recipients": [(["AGE-SECRET-KEY-1"], "It has a private key")],
     "etcd_cluster_backup_identity": [("AGE-SECRET-KEY-1", "not the key itself")],
     "etcd_cluster_restore_max_size": [(0, "1 byte or more"), ("16G", "with a full unit")],

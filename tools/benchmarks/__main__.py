@@ -175,7 +175,7 @@ def _arguments() -> argparse.Namespace:
         action="append",
         metavar="MIB",
         help=f"snapshot, restore, backups: database size in MiB, repeatable {snapshot.SIZES}; checks uses the largest, "
-        "and the undo rows have their own default",
+        "and the rows undo and history have their own default",
     )
     parser.add_argument("--baseline", metavar="COMMIT", help="role, checks: compare with the role of this commit")
     parser.add_argument("--plot", type=Path, default=PLOT, help="availability: output file for the plot")

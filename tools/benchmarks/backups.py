@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures what encryption adds to a backup and a replay to a restore. Also runs growth.py and undo.py."""
+"""Measures what encryption adds to a backup and a replay to a restore. Runs growth.py, history.py and undo.py."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from etcd_testbed.gateway import Gateway
 from etcd_testbed.session import current
 from tests.support.age_keys import new_key
 
-from . import backup_rows, growth, restore, role, snapshot, undo
+from . import backup_rows, growth, history, restore, role, snapshot, undo
 from .backup_site import Site, put_later_keys
 from .figures import Target, print_targets
 
@@ -43,6 +43,8 @@ def measure(rounds: int, sizes: Sequence[int], only: Collection[str], profile: b
         print(METHOD, flush=True)
         for size in sorted(set(sizes or snapshot.SIZES)):
             targets += _compare(rounds, size)
+    if backup_rows.HISTORY in names:
+        targets += history.measure(rounds, max(sizes or [undo.SIZE]))
     if undo_rows:
         for size in sorted(set(sizes or [undo.SIZE])):
             targets += undo.measure(rounds, size, undo_rows, profile)

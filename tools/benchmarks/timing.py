@@ -27,6 +27,13 @@ class Timing:
     tasks: Sequence[tuple[str, float]]
     """Each header's name, and the time until the next header or the exit."""
     output: str
+    line_times: Sequence[float] = ()
+    """The time until each line of the output."""
+
+    def seconds_until(self, start: str) -> float:
+        """Returns the time until the first line that begins with this text."""
+        lines = zip(self.line_times, self.output.split("\n"), strict=True)
+        return next(at for at, line in lines if line.startswith(start))
 
     @classmethod
     def from_output(cls, lines: Sequence[tuple[float, str]], start: float, end: float) -> Timing:
@@ -36,7 +43,8 @@ class Timing:
             raise RuntimeError("ansible-playbook ran no task")
         ends = [*(at for at, _name in headers[1:]), end]
         tasks = [(name, until - at) for (at, name), until in zip(headers, ends, strict=True)]
-        return cls(end - start, headers[0][0] - start, tasks, "\n".join(line for _at, line in lines))
+        output = "\n".join(line.rstrip("\n") for _at, line in lines)
+        return cls(end - start, headers[0][0] - start, tasks, output, [at - start for at, _line in lines])
 
 
 def timed(arguments: Sequence[str], directory: Path) -> Timing:

@@ -88,7 +88,7 @@ class Accident:
         return Outcome(timing, self._has({**self._deleted, **self._later}, is_new=True))
 
     def restore_plainly(self, *arguments: str) -> Outcome:
-        timing = _restore_plainly(self._site, self.backup, *arguments)
+        timing = restore_plainly(self._site, self.backup, *arguments)
         return Outcome(timing, self._has(self._backed_up, is_new=True))
 
     def restore_uncompressed(self) -> Outcome:
@@ -139,7 +139,7 @@ def _run_rounds(rounds: int, size: int, rows: Sequence[Row]) -> dict[str, list[O
         site.play("deploy")
         etcdutl = {"src": str(release.etcd.with_name("etcdutl")), "dest": plain_restore.ETCDUTL, "mode": "0755"}
         hosts.run_tasks([{"ansible.builtin.copy": etcdutl}])
-        _restore_plainly(site, snapshot, role.UNCOMPRESSED)
+        restore_plainly(site, snapshot, role.UNCOMPRESSED)
         for number in range(1, rounds + 1):
             accident = Accident(site, keys)
             print(f"\netcd {release.version}, {accident.backup.stat().st_size / restore.MIB:.0f} MiB, {keys} keys")
@@ -168,7 +168,7 @@ def report(size: int, rows: Sequence[Row], outcomes: Mapping[str, Sequence[Outco
     return [*targets.values(), Target(f"{size} MiB: wrong results after a deletion", 0, wrong, "runs")]
 
 
-def _restore_plainly(site: Site, snapshot: Path, *arguments: str) -> Timing:
+def restore_plainly(site: Site, snapshot: Path, *arguments: str) -> Timing:
     os.sync()
     timing = site.hosts.run_tasks(plain_restore.tasks(str(snapshot), uuid.uuid4().hex), arguments=arguments)
     site.delete_replaced_data()

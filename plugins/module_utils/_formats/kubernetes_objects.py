@@ -11,6 +11,8 @@ from .wire_format import Fields, decode
 
 _PROTOBUF = b"k8s\0"
 _ENCRYPTED = b"k8s:enc:"
+# Both encodings begin with the API version and the kind.
+_NAMESPACE_STARTS = (_PROTOBUF + b"\n\x0f\n\x02v1\x12\tNamespace", b'{"kind":"Namespace","apiVersion":"v1"')
 _DELETION_MARK = "deletionTimestamp"
 # Any client can store a value that only resembles an object.
 _UNREADABLE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
@@ -19,6 +21,11 @@ _UNREADABLE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
 def is_object(value: bytes) -> bool:
     """Returns whether the value is a built-in (Protobuf) or an encrypted Kubernetes object."""
     return value.startswith((_PROTOBUF, _ENCRYPTED))
+
+
+def is_namespace(value: bytes) -> bool:
+    """Returns whether the value is a Namespace that is not encrypted."""
+    return value.startswith(_NAMESPACE_STARTS)
 
 
 def may_contain_object(record: bytes) -> bool:

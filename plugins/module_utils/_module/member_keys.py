@@ -144,17 +144,15 @@ def _write_keys(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
         return {"changed": os.path.getsize(params["path"]) > 0, "outcomes": {}}
     keyspace = Keyspace(pool, params["wait_timeout"])
     writer = Writer(keyspace)
-    failure_fields: Result = {}
+    result: Result = {"conflicts": []}
     layout = layout_of(params["managers"])
-    conflicts = []
     try:
         with open(params["path"], "rb") as plan:
             writer.write(read_records(plan), params["backup_revision"])
             if rules.has_writes(writer.tally.outcomes) and rules.TOO_LARGE not in writer.tally.outcomes:
                 pool.clock.sleep(settling_seconds(read_records(plan)))
                 count_gone(keyspace, read_records(plan), layout, writer.tally)
-                conflicts = find_new_conflicts(keyspace, read_records(plan), layout)
+                result["conflicts"], result["warnings"] = find_new_conflicts(keyspace, read_records(plan), layout)
     except (Refused, EtcdError) as cause:
-        failure_fields = {"failed": True, **failure_result(cause)}
-    outcomes = writer.tally.outcomes
-    return {**failure_fields, "changed": rules.has_writes(outcomes), "outcomes": outcomes, "conflicts": conflicts}
+        result.update(failed=True, **failure_result(cause))
+    return {**result, "changed": rules.has_writes(writer.tally.outcomes), "outcomes": writer.tally.outcomes}

@@ -10,7 +10,6 @@ import typing as t
 from pathlib import Path
 
 from ...module_utils._core.backup.snapshots import Snapshot
-from ...module_utils._core.output.lines import wrap
 from ...module_utils._core.records.keys import KeyHistoryData
 from ...module_utils._core.role.data import key_history
 from ...module_utils._core.role.data.restore_source import older_backups_text
@@ -57,8 +56,7 @@ def _save_and_list(step: Step) -> Result:
     except OSError as error:
         raise path_error(directory, error) from error
     step.show(key_history.history_text(run, path, history))
-    for note in key_history.saved_notes(run, path):
-        step.show("\n".join(wrap(note)))
+    step.show(key_history.saved_text(run, path))
     return {"path": path, "history": history}
 
 

@@ -29,14 +29,15 @@ def list_deletions(step: Step) -> Result:
     """Shows and returns the deletions that the WAL records after the backup, and those in the backup's history."""
     run = step.run
     selection = run.source.get("selection")
-    for name in ("restore_revision",) if selection else ("restore_until", "restore_revision"):
-        if run.options.get(name):
+    for name in ("restore_until", "restore_revision"):
+        # A directory needs a target, which selects its backup.
+        if run.options.get(name) and not selection:
             step.warn(f"etcd_cluster_{name} restores nothing without etcd_cluster_restore_keys.")
     later_writes = _search_later_writes(step, replay.choose_source(run, increments.collect_bundle(step)))
     history = key_history.search(step)
     result: Result = {"history": history}
     if isinstance(later_writes, wal.Unusable):
-        if not history["deletions"]:
+        if later_writes.has_other_history or not history["deletions"]:
             step.show(key_restore.WITHOUT_LIST)
             raise End(later_writes.result)
         step.warn(f"The deletions since the backup cannot be listed: {later_writes.cause}.")

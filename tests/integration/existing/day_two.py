@@ -161,6 +161,19 @@ def restore_keys(cluster):
     assert [cluster.get(key) for key in keys] == ["first", "second", "third"]
 
 
+def restore_from_history(cluster):
+    """The printed command brings a deleted prefix back, without a backup or an etcd binary."""
+    keys = ("/unsaved/first", "/unsaved/second")
+    for key in keys:
+        cluster.put(key, "value")
+    cluster.delete_prefix("/unsaved/")
+    with undisturbed(cluster):
+        commands = undo_commands(play_in_shell(cluster, "restore_keys"), "restore_revision")
+        (command,) = {command for command in commands if "/unsaved/" in command}
+        run_in_shell(cluster, command)
+    assert [cluster.get(key) for key in keys] == ["value", "value"]
+
+
 def overwrite_keys(cluster):
     """Without a replay, a deleted key and an overwritten one get the values of the backup."""
     keys = ("/settings/deleted", "/settings/changed")

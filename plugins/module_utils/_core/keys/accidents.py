@@ -10,6 +10,7 @@ from collections import deque
 
 from ..records.keys import DeletionData, HiddenData, WriteData
 from . import plain
+from .bulk import BulkDeletions
 from .existing import ExistingKeys, KeySample
 from .groups import summarize
 from .kubernetes.cascades import Cascades
@@ -18,7 +19,7 @@ from .kubernetes.marks import Marks
 from .patterns import Selection, printable, range_text
 from .ranking import Ranking
 from .window import Window
-from .writes import Write
+from .writes import Deletion, Write
 
 _SHOWN_WRITES = 10
 
@@ -41,6 +42,7 @@ class Accidents:
         extensions: t.Iterable[bytes] = (),
     ) -> None:
         self._existing = ExistingKeys(keys, selected or KeySample(), Selection(selection))
+        self._bulk = BulkDeletions(keys)
         self._ranking = Ranking(has_selection=bool(selection))
         self._plain_keys = Window(plain.divide, summarize, self._ranking)
         self._layout = Layout(roots, extensions)
@@ -50,6 +52,8 @@ class Accidents:
 
     def add(self, write: Write) -> None:
         """Processes the next write."""
+        if write.is_put or write.entry != self._bulk.entry:
+            self._add_plain(self._bulk.take())
         if write.is_put:
             self._marks.put(write, is_new=self._existing.put(write))
             return
@@ -60,12 +64,20 @@ class Accidents:
         # The API server deletes one key at a time.
         if not (write.range_end or write.is_bulk) and self._layout.parse(write.key):
             self._objects.add(self._marks.delete(deletion))
+            return
+        self._marks.forget(write.key, write.range_end)
+        if write.is_bulk:
+            self._bulk.add(deletion)
         else:
-            self._marks.forget(write.key, write.range_end)
-            self._plain_keys.add(deletion._replace(prefixes=plain.prefixes_of(write.key, write.range_end)))
+            self._add_plain([deletion])
+
+    def _add_plain(self, deletions: list[Deletion]) -> None:
+        for deletion in deletions:
+            self._plain_keys.add(deletion._replace(prefixes=plain.prefixes_of(deletion.key, deletion.range_end)))
 
     def finish(self) -> tuple[list[DeletionData], HiddenData]:
         """Returns the groups of deletions to list, the most notable first, and a summary of the others."""
+        self._add_plain(self._bulk.take())
         for write in self._marks.unfinished():
             if self._existing.was_deleted(write.key):
                 continue

@@ -52,27 +52,16 @@ class Burst:
         self.start = min(deletion.time for deletion in deletions)
         self.end = max(deletion.time for deletion in deletions)
         self.is_routine = False
-        self._bulk_entries = {deletion.entry for deletion in deletions if deletion.is_bulk}
-        self._single_count = sum(not deletion.is_bulk for deletion in deletions)
 
     @property
     def is_series(self) -> bool:
-        """Whether there are too many requests to be a coincidence."""
-        return self._requests >= SERIES
-
-    @property
-    def is_bulk(self) -> bool:
-        """Whether the burst begins with one of several deletions at the same revision."""
-        return self.deletions[0].is_bulk
+        """Whether there are too many deletions to be a coincidence."""
+        return len(self.deletions) >= SERIES
 
     @property
     def pace(self) -> float:
-        """The mean time from one request to the next."""
-        return max(1.0, (self.end - self.start) / max(1, self._requests - 1))
-
-    @property
-    def _requests(self) -> int:
-        return len(self._bulk_entries) + self._single_count
+        """The mean time from one deletion to the next."""
+        return max(1.0, (self.end - self.start) / max(1, len(self.deletions) - 1))
 
     @property
     def key_count(self) -> int:
@@ -89,8 +78,6 @@ class Burst:
     def absorb(self, burst: Burst) -> None:
         """Adds the deletions of another burst to this burst."""
         self.deletions += burst.deletions
-        self._bulk_entries |= burst._bulk_entries
-        self._single_count += burst._single_count
         self.begun = min(self.begun, burst.begun)
         self.start = min(self.start, burst.start)
         self.end = max(self.end, burst.end)
@@ -114,7 +101,7 @@ def divide(deletions: Deletions, max_pause: float) -> list[Burst]:
 
 def _allowed_pause(deletions: Deletions, in_series: float) -> float:
     """Returns the longest pause between these deletions that does not end a burst; `in_series` if there are many."""
-    if Burst(deletions).is_series:
+    if len(deletions) >= SERIES:
         return in_series
     if deletions[0].range_end:
         # The deletion of a range is a whole command.

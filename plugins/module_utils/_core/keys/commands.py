@@ -46,9 +46,6 @@ def _belong_together(earlier: Burst, later: Burst) -> bool:
     if earlier.deletions[0].range_end or later.deletions[0].range_end:
         # The deletion of a range is a whole command, unless it is part of a transaction.
         return later.start == earlier.end
-    if any(burst.is_bulk and not burst.is_series for burst in (earlier, later)):
-        # It has probably deleted a range, but may be one of a script's few transactions.
-        return earlier.is_bulk and later.is_bulk and later.start <= earlier.end
     return not (_is_background(earlier, later) or _is_background(later, earlier))
 
 

@@ -66,6 +66,11 @@ class KeySample:
         del self.keys[first:end]
         return deleted
 
+    def has_prefix(self, prefix: bytes) -> bool:
+        """Returns whether a sampled key begins with the prefix."""
+        position = bisect.bisect_left(self.keys, prefix)
+        return any(key.startswith(prefix) for key in self.keys[position : position + 1])
+
     def _is_sampled(self, key: bytes) -> bool:
         return binascii.crc32(key) % self.scale == 0
 

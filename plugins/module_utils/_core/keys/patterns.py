@@ -117,10 +117,10 @@ def covering_prefix(key: bytes, range_end: bytes) -> bytes:
         return b""
     if range_end == prefix_end(key):
         return key
-    return _common_prefix(key, range_end)
+    return common_prefix(key, range_end)
 
 
-def _common_prefix(first: bytes, second: bytes) -> bytes:
+def common_prefix(first: bytes, second: bytes) -> bytes:
     for position, (first_byte, second_byte) in enumerate(zip(first, second)):
         if first_byte != second_byte:
             return first[:position]

@@ -53,7 +53,7 @@ def divide(deletions: list[Deletion]) -> list[Burst]:
 
 def _is_temporary(burst: Burst) -> bool:
     """Returns whether the burst deletes only one key that was just created, such as a lock."""
-    return burst.key_count == 1 and burst.longest_lifetime <= NEAR and not burst.is_bulk
+    return burst.key_count == 1 and burst.longest_lifetime <= NEAR and not burst.deletions[0].is_bulk
 
 
 def _similar_deletions(deletions: list[Deletion]) -> list[list[Deletion]]:
@@ -61,7 +61,7 @@ def _similar_deletions(deletions: list[Deletion]) -> list[list[Deletion]]:
     by_prefix = defaultdict(list)
     for deletion in deletions:
         for prefix in deletion.prefixes[:-1]:
-            by_prefix[prefix, deletion.user, _has_several_keys(deletion)].append(deletion)
+            by_prefix[prefix, deletion.user, bool(deletion.range_end)].append(deletion)
 
     series_prefix: dict[Deletion, bytes] = {}
     longest_prefix_first = sorted(by_prefix.items(), key=lambda pair: -len(pair[0][0]))
@@ -74,12 +74,7 @@ def _similar_deletions(deletions: list[Deletion]) -> list[list[Deletion]]:
     for deletion in deletions:
         prefix = series_prefix.get(deletion, deletion.prefixes[0])
         if deletion.range_end and not prefix:
-            # Ranges without a common prefix are no series.
-            prefix = deletion.key
-        similar[prefix, deletion.user, _has_several_keys(deletion)].append(deletion)
+            # Ranges without a common prefix are no series, not even with the ranges within them.
+            prefix = deletion.key + deletion.range_end
+        similar[prefix, deletion.user, bool(deletion.range_end)].append(deletion)
     return list(similar.values())
-
-
-def _has_several_keys(deletion: Deletion) -> bool:
-    """Returns whether the request of a deletion was for a range, or in a history has deleted several keys."""
-    return bool(deletion.range_end) or deletion.is_bulk

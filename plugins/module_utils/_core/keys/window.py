@@ -68,11 +68,11 @@ class Window:
     def _keep_or_rank(self, burst: Burst, recent_entry: int) -> None:
         """Passes a finished or routine burst to the ranking, and keeps any other in the buffer.
 
-        A burst may continue if it has a deletion from `recent_entry` on. Of a long one, only the end is kept, and the
+        A burst may continue if it has a deletion after `recent_entry`. Of a long one, only the end is kept, and the
         rest is summarized.
         """
         deletions = sorted(burst.deletions, key=lambda deletion: deletion.entry)
-        if deletions[-1].entry < recent_entry or burst.is_routine:
+        if deletions[-1].entry <= recent_entry or burst.is_routine:
             self._ranking.add(self._group_of(burst))
         elif deletions[0].entry > recent_entry or len(deletions) <= _OVERLAP:
             self._deletions += deletions

@@ -9,7 +9,7 @@ import typing as t
 from collections import defaultdict
 
 from ..._core.keys import restore as rules
-from ..._core.keys.kubernetes.allocations import RESOURCES, Allocation, allocations_of
+from ..._core.keys.kubernetes.allocations import RESOURCES, SERVICES, Allocation, allocations_of
 from ..._core.keys.kubernetes.conflicts import Conflicts, is_reassigned
 from ..._core.keys.kubernetes.layout import Layout, ObjectKey
 from ..._core.keys.restore import Record, Tally
@@ -25,7 +25,7 @@ class ConflictSearch:
         self._keyspace = keyspace
         self._layout = layout
         # Both by root.
-        self._conflicts: dict[bytes, Conflicts] = defaultdict(Conflicts)
+        self._conflicts: dict[bytes, Conflicts] = defaultdict(lambda: Conflicts(layout))
         self._resources: dict[bytes, set[bytes]] = defaultdict(set)
         self._unreadable = Tally()
 
@@ -59,6 +59,11 @@ class ConflictSearch:
                 self._compare_live(self._conflicts[root], root + resource)
             found += self._conflicts[root].found()
         return found
+
+    @property
+    def has_services(self) -> bool:
+        """Whether an added record has the address or the port of a Service."""
+        return any(SERVICES in resources for resources in self._resources.values())
 
     def warnings(self) -> t.Iterator[str]:
         """Yields warnings about the objects that the search could not read."""

@@ -82,7 +82,9 @@ class SourceReader:
         if not (is_tracked or self._may_show_extension(version)):
             return
         value = decode("KeyValue", version.read()).get("value", b"")
-        if kubernetes_objects.is_object(value):
+        if kubernetes_objects.is_namespace(value):
+            self.layout.add_namespace(version.key)
+        elif kubernetes_objects.is_object(value):
             self.layout.add_object(version.key)
             self.layout.add_extension(version.key)
         if not is_tracked or self.is_later(version):

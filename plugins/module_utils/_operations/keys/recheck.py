@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._core.keys import restore as rules
+from ..._core.keys.kubernetes.conflicts import SLOW_ALLOCATOR
 from ..._core.keys.kubernetes.layout import Layout
 from ..._core.keys.kubernetes.objects import has_stayed
 from ..._core.keys.restore import Live, Record, Tally
@@ -42,15 +43,17 @@ def count_gone(keyspace: Keyspace, records: t.Iterable[Record], layout: Layout, 
                 tally.add(rules.OBJECT_LOST, record.key)
 
 
-def find_new_conflicts(keyspace: Keyspace, records: t.Iterable[Record], layout: Layout) -> list[ConflictData]:
-    """Returns the allocated values that the written objects share with others. Raises Refused and EtcdError.
+def find_new_conflicts(
+    keyspace: Keyspace, records: t.Iterable[Record], layout: Layout
+) -> tuple[list[ConflictData], list[str]]:
+    """Returns the values that the written objects share with others, and warnings. Raises Refused and EtcdError.
 
     Kubernetes may have given a value away since the plan, because it learns of a restored object only after a while.
     """
     search = ConflictSearch(keyspace, layout)
     for record in records:
         search.add_written(record.key)
-    return search.search()
+    return search.search(), [SLOW_ALLOCATOR] if search.has_services else []
 
 
 def _is_gone(keyspace: Keyspace, record: Record, live: Live) -> bool:

@@ -8,7 +8,6 @@
 
     - name: Save the history, and list its deletions
       quorum.etcd.role_step: {name: key_history.save}
-      diff: true
       run_once: true
       when: etcd_cluster__desired.saves_history
 

@@ -36,6 +36,7 @@ def test_timers(cluster):
 
 def test_keys_are_restored_over_grpc(cluster):
     day_two.overwrite_keys(cluster)
+    day_two.restore_from_history(cluster)
 
 
 def test_a_restore_is_left_to_k3s(cluster):

@@ -157,6 +157,36 @@ def test_the_printed_command_restores_a_prefix_and_keeps_later_writes(site, sour
     assert backups(site) == saved
 
 
+def test_without_variables_the_history_is_saved_and_undoes_a_deletion_and_an_overwrite(site, key):
+    compact(site)
+    write(site, {**numbered("/unsaved/"), "/setting": VALUE})
+    delete(site, "/unsaved/")
+    write(site, {"/setting": f"{VALUE}-by-mistake"})
+    saved = backups(site)
+    history = site.folder / "etcd-backups/etcd/history"
+    assert reports_a_change(play_in_shell(site, "restore_keys", "--check"))
+    assert codes(site.failures("restore_keys", backup_recipients="")) == {"recipients_missing"}
+    assert not history.exists()
+
+    listing = play_in_shell(site, "restore_keys", "-vvv", backup_keep=1)
+    compact(site)
+    assert sorted(path.suffix for path in history.iterdir()) == [".age", ".json"]
+    assert (backups(site), str(min(saved)) in listing.split()) == (saved, True)
+    identity = re.search(r"-e etcd_cluster_backup_identity=", listing)[0] + str(key.identity)
+    (command,) = undo_commands(listing, "restore_revision")
+    output = run_in_shell(site, f"{command} {identity}")
+    assert values(site, "/unsaved/") == numbered("/unsaved/")
+    assert not reports_a_change(run_in_shell(site, f"{command} {identity}"))
+
+    (search,) = undo_commands(listing, "--check")
+    search = f"{search.replace('=KEY', '=/setting')} {identity}"
+    mistake = re.findall(r"^ +(\d+) +put +- +/setting$", run_in_shell(site, search), re.MULTILINE)[-1]
+    undo = f"-e etcd_cluster_restore_revision={int(mistake) - 1} -e etcd_cluster_accept=keys_differ"
+    output += run_in_shell(site, search.replace("--check", undo))
+    assert values(site, "/setting") == {"/setting": VALUE}
+    assert leaks(listing + output, {**SECRETS, key.secret: "the identity"}) == {}
+
+
 def test_special_characters_in_a_name_reach_neither_the_terminal_nor_a_template(site, source):
     neighbor = ODD_PREFIX.replace("*", "matched by a wildcard")
     write(site, numbered(ODD_PREFIX, 20))

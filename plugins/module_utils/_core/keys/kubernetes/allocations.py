@@ -18,10 +18,10 @@ from .layout import CLAIMS, DEFINITIONS, ObjectKey
 Fields = t.Mapping[str, t.Any]
 
 POD_RANGE = "Pod CIDR"
+CLAIM = "volume claim"
+SERVICES = b"services/specs/"
 _CLUSTER_IP = "cluster IP"
 _VOLUME = "volume"
-_CLAIM = "volume claim"
-_SERVICES = b"services/specs/"
 _ADDRESSES = b"ipaddresses/"
 _VOLUMES = b"persistentvolumes/"
 
@@ -47,7 +47,7 @@ def _of_service(key: bytes, _parts: ObjectKey, fields: Fields) -> t.Iterator[All
 
 def _of_address(key: bytes, parts: ObjectKey, fields: Fields) -> t.Iterator[Allocation]:
     parent = fields["spec"]["parentRef"]
-    holder = parts.root + _SERVICES + _namespaced_name(parent).encode() if parent["resource"] == "services" else key
+    holder = parts.root + SERVICES + _namespaced_name(parent).encode() if parent["resource"] == "services" else key
     yield Allocation(_CLUSTER_IP, str(ipaddress.ip_address(parts.name.decode())), holder)
 
 
@@ -58,12 +58,14 @@ def _of_node(key: bytes, _parts: ObjectKey, fields: Fields) -> t.Iterator[Alloca
 
 
 def _of_claim(key: bytes, parts: ObjectKey, fields: Fields) -> t.Iterator[Allocation]:
+    name = (parts.namespace + b"/" + parts.name).decode()
     volume = fields["spec"].get("volumeName")
     if volume:
         yield Allocation(_VOLUME, str(volume), key)
-        yield Allocation(
-            _CLAIM, (parts.namespace + b"/" + parts.name).decode(), parts.root + _VOLUMES + volume.encode()
-        )
+        yield Allocation(CLAIM, name, parts.root + _VOLUMES + volume.encode())
+    else:
+        # A volume that was bound to an earlier claim of this name would be released, and perhaps deleted.
+        yield Allocation(CLAIM, name, key)
 
 
 def _of_volume(key: bytes, parts: ObjectKey, fields: Fields) -> t.Iterator[Allocation]:
@@ -74,7 +76,7 @@ def _of_volume(key: bytes, parts: ObjectKey, fields: Fields) -> t.Iterator[Alloc
     yield Allocation(_VOLUME, parts.name.decode(), parts.root + CLAIMS + claim.encode())
     # A released volume still names its former claim.
     if (fields.get("status") or {}).get("phase") == "Bound":
-        yield Allocation(_CLAIM, claim, key)
+        yield Allocation(CLAIM, claim, key)
 
 
 def _of_resource_claim(key: bytes, _parts: ObjectKey, fields: Fields) -> t.Iterator[Allocation]:
@@ -108,8 +110,8 @@ class Resource(t.NamedTuple):
 
 
 RESOURCES = {
-    _SERVICES: Resource("Service", _of_service, (_ADDRESSES,)),
-    _ADDRESSES: Resource("IPAddress", _of_address, (_SERVICES,)),
+    SERVICES: Resource("Service", _of_service, (_ADDRESSES,)),
+    _ADDRESSES: Resource("IPAddress", _of_address, (SERVICES,)),
     b"minions/": Resource("Node", _of_node),
     CLAIMS: Resource("PersistentVolumeClaim", _of_claim, (_VOLUMES,)),
     _VOLUMES: Resource("PersistentVolume", _of_volume, (CLAIMS,)),

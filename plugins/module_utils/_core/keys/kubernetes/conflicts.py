@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import ipaddress
 import typing as t
 from collections import defaultdict
@@ -15,15 +16,21 @@ from ...refusals import terms
 from ...refusals.advice import advise
 from ...refusals.refusal import Refusal
 from ..patterns import exact_pattern, printable
-from .allocations import POD_RANGE, Allocation
+from .allocations import CLAIM, POD_RANGE, Allocation
+from .layout import Layout
 
+SLOW_ALLOCATOR = (
+    "For up to three minutes, Kubernetes may not know the node ports and addresses of the restored Services. Create no "
+    "Service until then."
+)
 _NAMED_CONFLICTS = 10
 
 
 class Conflicts:
     """The allocations of the objects to restore in one Kubernetes cluster, compared with those of its live objects."""
 
-    def __init__(self) -> None:
+    def __init__(self, layout: Layout) -> None:
+        self._layout = layout
         self._restored: set[bytes] = set()
         # For each kind and value, the holder in the source and the restored keys that record it.
         self._wanted: dict[str, dict[str, list[tuple[bytes, bytes]]]] = defaultdict(lambda: defaultdict(list))
@@ -55,22 +62,37 @@ class Conflicts:
                 "value": f"{wanted.kind} {printable(wanted.value.encode())}",
                 "restored": printable(wanted.holder),
                 "holder": printable(live_holder),
-                "patterns": sorted(map(exact_pattern, keys | self._keys_by_holder[wanted.holder])),
+                "patterns": self._patterns(keys | self._keys_by_holder[wanted.holder]),
             }
             for (wanted, live_holder), keys in sorted(self._found.items())
         ]
 
+    def _patterns(self, keys: set[bytes]) -> list[str]:
+        """Returns the patterns for restored objects. Those for a CRD include its custom resources."""
+        patterns = []
+        for key in sorted(keys):
+            parts = self._layout.parts(key)
+            patterns += self._layout.patterns(parts) if parts.is_container else [exact_pattern(key)]
+        return patterns
+
     def _overlapping_values(self, live: Allocation) -> list[str]:
         wanted = self._wanted[live.kind]
         if live.kind == POD_RANGE:
-            network = ipaddress.ip_network(live.value)
-            return [value for value in wanted if network.overlaps(ipaddress.ip_network(value))]
+            first, last = _bounds(live.value)
+            return [value for value in wanted if first <= _bounds(value)[1] and _bounds(value)[0] <= last]
         return [live.value] if live.value in wanted else []
+
+
+@functools.lru_cache(maxsize=None)
+def _bounds(cidr: str) -> tuple[tuple[int, int], tuple[int, int]]:
+    """Returns the first and the last address of a network, each with its IP version."""
+    network = ipaddress.ip_network(cidr)
+    return (network.version, int(network[0])), (network.version, int(network[-1]))
 
 
 def is_reassigned(restored: t.Iterable[Allocation], live: t.Iterable[Allocation]) -> bool:
     """Returns whether an object, such as an IPAddress or a volume, now records its value for another holder."""
-    holders = {(kind, value): holder for kind, value, holder in restored}
+    holders = {(kind, value): holder for kind, value, holder in restored if kind != CLAIM}
     return any(holders.get((kind, value), holder) != holder for kind, value, holder in live)
 
 

@@ -116,8 +116,14 @@ class Layout:
 
     def add_object(self, key: bytes) -> None:
         """Learns an API server's key prefix from the key of a Kubernetes object, if the object is a namespace."""
-        match = NAMESPACES in key and _NAMESPACE_KEY.fullmatch(key)
-        if match and len(self.roots) < _MAX_ROOTS and not self._root_of(key) and match[1] != _OPENSHIFT_EXTENSION:
+        # Below a root, the object may be in a namespace that is called "namespaces".
+        if NAMESPACES in key and not self._root_of(key):
+            self.add_namespace(key)
+
+    def add_namespace(self, key: bytes) -> None:
+        """Learns an API server's key prefix from the key of a namespace."""
+        match = _NAMESPACE_KEY.fullmatch(key)
+        if match and len(self.roots) < _MAX_ROOTS and match[1] != _OPENSHIFT_EXTENSION:
             self.roots.add(match[1])
 
     def add_extension(self, key: bytes) -> None:

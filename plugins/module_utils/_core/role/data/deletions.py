@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...keys.bursts import NEAR
 from ...keys.kubernetes.collector import PREPARATION
 from ...keys.restore import count_text, describe_key_count
 from ...options.variables import PREFIX
@@ -30,6 +31,8 @@ class Scope(t.NamedTuple):
     variable: str
     # What to do about a deletion that began earlier.
     if_earlier: str
+    # The revision of the compaction with which the writes begin, or 0.
+    compacted: int = 0
 
 
 def since_backup(run: Run) -> Scope:
@@ -37,9 +40,10 @@ def since_backup(run: Run) -> Scope:
     return Scope(run.options["restore_from"], "since the backup", "entry", "restore_until", if_earlier)
 
 
-def in_history(file: str) -> Scope:
+def in_history(file: str, first_revision: int) -> Scope:
     if_earlier = "This deletion began before the history. List it with an older backup."
-    return Scope(file, "in the snapshot's history", "revision", "restore_revision", if_earlier)
+    compacted = first_revision if first_revision > 1 else 0
+    return Scope(file, "in the snapshot's history", "revision", "restore_revision", if_earlier, compacted)
 
 
 def search_text(run: Run, search: SearchData) -> str:
@@ -119,6 +123,8 @@ def _group_caveats(scope: Scope, group: DeletionData, groups: t.Sequence[Deletio
     if group["until"] is None:
         yield scope.if_earlier
         return
+    if scope.compacted and group["until"] < min(scope.compacted + NEAR, group["last_index"] - 1):
+        yield "The history begins just before this series. Any keys that it had deleted by then need a backup."
     if group["pending"]["count"]:
         yield (
             f"Marked for deletion, and waiting for finalizers: {describe_key_count(group['pending'])}. To rescue such "

@@ -16,6 +16,7 @@ from ...refusals.refusal import Refusal
 from ...state.times import utc_text
 from ..run.state import Run
 from . import deletions
+from .key_commands import restore_command
 
 TIME_IS_SHORT = (
     "Check mode takes no snapshot, and so lists no deletions. Time is short: etcd has deleted keys only until its next "
@@ -51,10 +52,8 @@ def check_revision(run: Run) -> t.Iterator[Refusal]:
     first = max(snapshot["compacted_revision"] or 0, 1)
     if not revision or first <= revision <= snapshot["revision"]:
         return
-    if revision < first:
-        cause, choice = "was compacted", "an older backup"
-    else:
-        cause, choice = "is in the future", "a newer backup"
+    cause = "was compacted" if revision < first else "is in the future"
+    choice = "an older backup" if revision < first else "a newer backup"
     yield Refusal(
         codes.INVALID_VARIABLE,
         f"etcd_cluster_restore_revision {revision} {cause}: {snapshot['path']} has the revisions {first} to "
@@ -78,18 +77,20 @@ def history_text(run: Run, file: str, history: KeyHistoryData) -> str:
     text = "\n".join(
         ["", *wrap(f"The history in {file} reaches from {reach}, to revision {history['last_revision']}.")]
     )
-    scope = deletions.in_history(file)
+    scope = deletions.in_history(file, history["first_revision"])
     text += "\n" + deletions.report(run, scope, history, "It has no such deletion.")
     if history["writes"]:
         text += deletions.writes_text(scope, history)
     return text
 
 
-def saved_notes(run: Run, file: str) -> t.Iterator[str]:
-    """Yields what the user must know about a snapshot that was saved for its history."""
+def saved_text(run: Run, file: str) -> str:
+    """Returns what else the user must know about a snapshot that was saved for its history."""
+    lines = [
+        "To list the writes to an overwritten key:",
+        f"    {restore_command(run, file, ['KEY'], {}, '--check')}",
+        *wrap("The snapshot keeps the history through later compactions. Retention ignores it, so delete it yourself."),
+    ]
     if run.options["backup_recipients"] and not run.options["backup_identity"]:
-        yield "The snapshot is encrypted. To each command, add -e etcd_cluster_backup_identity=FILE with a private key."
-    yield (
-        f"To find an overwritten key, add --check -e etcd_cluster_restore_from={file} and select the key. The file "
-        "keeps the history through later compactions. Retention ignores it, so delete it when you are done."
-    )
+        lines += wrap("It is encrypted. To each command, add -e etcd_cluster_backup_identity=FILE with a private key.")
+    return "\n".join(lines)

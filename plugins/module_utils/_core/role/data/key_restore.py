@@ -115,6 +115,8 @@ def planned_notes(run: Run) -> t.Iterator[str]:
             f"The cluster keeps another value for {describe_key_count(planned[keys.DIFFERENT])}. Only if such a value "
             f"is wrong, select its key and add -e etcd_cluster_accept={accepted} to overwrite it."
         )
+    if keys.REASSIGNED in planned:
+        yield f"Kept {describe_key_count(planned[keys.REASSIGNED])}, which Kubernetes has given to another object."
     if keys.LEASE_GONE in planned:
         without_lease = describe_key_count(planned[keys.LEASE_GONE])
         yield f"The lease is gone for {without_lease}. Its client must write such a key again."

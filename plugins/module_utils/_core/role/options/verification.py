@@ -102,6 +102,6 @@ def _invalid_input(inputs: Inputs) -> list[Refusal]:
         if not inputs.parsed.errors:
             settings = inputs.options["desired"]["settings"]
     problems = entry_points.problems(scope, inputs.parsed, inputs.secrets, settings, inputs.controller)
-    if operation_of(inputs.options).restores_file and inputs.options.get("restore_revision"):
+    if operation_of(inputs.options).restores_file and inputs.parsed.values.get("etcd_cluster_restore_revision"):
         problems.append(_REVISION_OF_WHOLE_RESTORE)
     return [*refusals, *invalid_variables(problems)]

@@ -11,9 +11,11 @@ from ansible_collections.quorum.etcd.plugins.action.member_keys import ActionMod
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import KeyValue, TxnResult
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, EndpointMetrics
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_keys
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot import SnapshotResult
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.selection import select_keys
 
@@ -57,6 +59,7 @@ class Store:
         self.transactions = []
         self.live_leases = {LIVE_LEASE}
         self.max_operations = 128
+        self.max_response_keys = 128
         cluster.revision = 10
         for key, value in BEFORE.items():
             self.put(key, value)
@@ -81,8 +84,16 @@ class Store:
         if puts:
             self.transactions.append([put["key"] for put in puts])
             self.cluster.change("", "put", lambda: [self.put(**put) for put in puts])
-        read = {operation["request_range"]["key"] for operation in operations if "request_range" in operation}
-        return TxnResult(succeeded, self.cluster.revision, {key: self.keys[key] for key in read & self.keys.keys()})
+        found = {}
+        total = 0
+        for read in (operation["request_range"] for operation in operations if "request_range" in operation):
+            end = read.get("range_end", read["key"] + b"\0")
+            keys = sorted(key for key in self.keys if read["key"] <= key < end)
+            total += len(keys)
+            found.update((key, self.keys[key]) for key in keys[: read.get("limit")])
+        if len(found) > self.max_response_keys:
+            raise EtcdError(errors.SERVER_ERROR, "the response is too large")
+        return TxnResult(succeeded, self.cluster.revision, found, total)
 
     def _holds(self, comparison):
         found = self.keys.get(comparison["key"], KeyValue(None, 0))
@@ -307,6 +318,26 @@ def test_keys_from_the_controller_are_planned_and_kept_on_request(tmp_path, stor
     assert staging.exists() is keep_staged
 
 
+@pytest.mark.option("revision")
+def test_keys_are_planned_and_searched_in_the_history(tmp_path, store):
+    assert names(plan(tmp_path, revision=2)) == {"create": ["/app/missing"]}
+    found = run(state="searched", path=tmp_path / "backup.db", patterns=["/app/*"])["found"]
+    assert [write["index"] for write in found["writes"]] == [2, 3, 4]
+
+
+@pytest.mark.option("dest", "stall_timeout")
+def test_a_snapshot_is_fetched_and_removed_from_the_host(tmp_path, store, monkeypatch):
+    staging = staging_in(tmp_path)
+    staging.write_bytes(b"snapshot")
+    taken = SnapshotResult(None, Snapshot(str(staging), 8, "sha"), warnings=("stale",))
+    calls = fake_function(monkeypatch, member_keys, "take_snapshot", taken)
+    options = {"state": "saved", "dest": tmp_path / "fetched", "stall_timeout": 7}
+    result = fake_action(ActionModule, run, options, check_mode=True, tmpdir=staging.parent).execute({})
+    assert [(call.path, call.idle_timeout, call.check_mode) for call in calls] == [(str(staging), 7, False)]
+    assert (result["snapshot"]["sha256"], (tmp_path / "fetched").read_bytes()) == ("sha", b"snapshot")
+    assert not staging.exists()
+
+
 NAMESPACE = b"/registry/namespaces/shop"
 DEFINITION = b"/registry/apiextensions.k8s.io/customresourcedefinitions/databases.example.com"
 DATABASE = b"/registry/example.com/databases/shop/orders"
@@ -412,3 +443,10 @@ def test_keys_that_are_gone_some_seconds_later_are_named(tmp_path, store, backup
     plan(tmp_path, patterns=["*"])
     store.cluster.clock.sleep = lambda _seconds: store.put(key, later) if later else store.keys.pop(key)
     assert names(write(tmp_path)) == {outcome: [key.decode()] for outcome in ("create", *outcomes)}
+
+
+@pytest.mark.parametrize("prefix", [b"/openshift.io/", b"/aggregated/"])
+def test_an_object_below_another_prefix_needs_its_namespace(tmp_path, store, backup, prefix):
+    save(backup, {NAMESPACE: built_in("n"), prefix + b"routes/shop/web": built_in("r")})
+    store.put(NAMESPACE, built_in("n", is_marked=True))
+    assert restore(tmp_path, patterns=["*/shop/*"]) == "deletion_in_progress"

@@ -66,11 +66,7 @@ def commands_in(text):
     [
         ("restore", {}, ["whole.yml"]),
         ("restore_keys", {}, ["quorum.etcd.restore"]),
-        (
-            "restore_keys",
-            {"restore_keys": ["/a/*"]},
-            ["quorum.etcd.restore", "-e", '{"etcd_cluster_restore_keys": ["/a/*"]}'],
-        ),
+        ("restore_keys", {"restore_keys": ["/a/*"]}, ["quorum.etcd.restore", "-e", "etcd_cluster_restore_keys=/a/*"]),
     ],
 )
 def test_without_a_target_the_command_for_the_latest_state_is_printed(bucket, entry_point, options, start):
@@ -79,6 +75,11 @@ def test_without_a_target_the_command_for_the_latest_state_is_printed(bucket, en
     target = ["-e", f"etcd_cluster_restore_from={bucket.root}", "-e", "etcd_cluster_restore_until=end"]
     assert (step.outcome, step.calls) == ("invalid_variable", [])
     assert commands_in(step.result["text"]) == [["ansible-playbook", "-i", "hosts.yml", *start, *target]]
+
+
+def test_a_revision_needs_one_file(bucket):
+    _run, step = verify(bucket.root, "restore_keys", restore_revision="2")
+    assert (step.outcome, step.shown) == ("invalid_variable", [])
 
 
 def test_each_cluster_gets_its_own_command(bucket):

@@ -4,6 +4,7 @@
 """The steps that copy keys into the running cluster."""
 
 import os
+import shlex
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
@@ -58,7 +59,8 @@ def write(planned, answer=None, **options):
 )
 def test_the_wal_is_compared_with_the_backup_before_the_keys_are_planned(check_mode, until, states):
     step = plan(selecting("h3", check_mode=check_mode, restore_until=until))
-    assert step.labels == [*(f"member_replay {state}" for state in states), "member_keys planned"]
+    history = ["member_keys searched"] if check_mode and not until else []
+    assert step.labels == [*(f"member_replay {state}" for state in states), *history, "member_keys planned"]
     assert (step.result["file"], any(step.shown)) == (FILE, "searched" in states)
     assert ("entry 14" in step.result["text"]) == bool(until)
 
@@ -218,7 +220,8 @@ def listing(answer=None, **options):
 @pytest.mark.parametrize(("until", "warnings"), [("", 0), ("14", 1)])
 def test_without_a_selection_the_deletions_are_only_listed(until, warnings):
     step = listing(restore_until=until, forget="etcd")
-    assert (step.outcome, step.result["changed"], step.labels) == ("ok", False, ["member_replay searched"])
+    assert (step.outcome, step.result["changed"]) == ("ok", False)
+    assert step.labels == ["member_replay searched", "member_keys searched"]
     assert (len(commands_in(step.shown[0])), len(step.warnings)) == (1, warnings)
 
 
@@ -250,3 +253,44 @@ def test_owned_objects_need_another_collector_than_that_of_their_deletion(holder
     )
     assert (step.outcome, len(step.warnings)) == expected
     assert ("member_replay searched" in step.labels) == (collectors is not None)
+
+
+CONFLICT = {"value": "node port 30080", "restored": "/a/old", "holder": "/a/new", "patterns": ["/a/old"]}
+
+
+def plan_with_conflict(count, **options):
+    answer = {"outcomes": outcomes(create=count), "conflicts": [CONFLICT]}
+    state = selecting("h3", **options).context()
+    return play("restore_keys.plan", state, member_replay=replays(), member_backups=serving(), member_keys=answer)
+
+
+@pytest.mark.parametrize(("variable", "value"), [("restore_until", "14"), ("restore_revision", "3")])
+def test_a_conflict_is_refused_with_the_command_for_the_rest(variable, value):
+    step = plan_with_conflict(2, accept=["keys_differ"], **{variable: value})
+    (command,) = commands_in(step.shown[-1])
+    assert (step.outcome, step.result["changed"]) == ("allocation_conflict", False)
+    assert {"/a/old", "/a/new", "30080"} <= set(step.result["msg"].replace(".", " ").split())
+    assert shlex.split(command)[-5::2] == [
+        f"etcd_cluster_{variable}={value}",
+        "etcd_cluster_accept=keys_differ",
+        '{"etcd_cluster_restore_keys": ["/sample/*", {"except": ["/a/old"]}]}',
+    ]
+
+
+def test_no_command_is_printed_if_every_key_has_a_conflict():
+    step = plan_with_conflict(1)
+    assert (step.outcome, commands_in(step.shown[-1])) == ("allocation_conflict", [])
+
+
+@pytest.mark.parametrize(
+    ("accept", "planned", "written"),
+    [
+        (["allocation_conflict"], "ok", "ok"),
+        (all_codes_but("allocation_conflict"), "allocation_conflict", "verification_failed"),
+    ],
+)
+def test_only_its_own_code_allows_a_conflict_before_or_after_the_writes(accept, planned, written):
+    step = plan_with_conflict(2, accept=accept)
+    assert (step.outcome, len(step.warnings)) == (planned, planned == "ok")
+    answer = {"outcomes": outcomes(create=2), "conflicts": [CONFLICT]}
+    assert write(outcomes(create=2), answer, accept=accept).outcome == written

@@ -152,10 +152,11 @@ def test_the_temporary_directory_is_deleted(monkeypatch):
         ("upgrade", {"backup_before_change": False}, False),
         ("backup", {"rehearse_from": "/old.db"}, False),
         ("status", {}, False),
-        ("restore_keys", {}, False),
-        ("restore_keys", {"accept": all_codes_but("keys_differ")}, False),
-        ("restore_keys", {"accept": ["keys_differ"]}, True),
-        ("restore_keys", {"accept": ["keys_differ"], "backup_before_change": False}, False),
+        ("restore_keys", {}, True),
+        ("restore_keys", {"restore_from": "/a.db"}, False),
+        ("restore_keys", {"restore_from": "/a.db", "accept": all_codes_but("keys_differ")}, False),
+        ("restore_keys", {"restore_from": "/a.db", "accept": ["keys_differ"]}, True),
+        ("restore_keys", {"restore_from": "/a.db", "accept": ["keys_differ"], "backup_before_change": False}, False),
     ],
 )
 def test_a_run_that_will_encrypt_tries_the_recipients_first(entry_point, options, is_checked, monkeypatch):

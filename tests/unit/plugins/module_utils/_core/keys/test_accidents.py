@@ -444,3 +444,14 @@ def test_a_status_update_in_a_marked_namespace_is_no_lost_write():
     log.delete(*CONTENTS, NAMESPACE)
     (group,), _hidden = log.finish()
     assert group["newer"]["names"] == [CONTENTS[3]]
+
+
+def test_a_project_of_openshift_is_one_group_in_the_wal():
+    namespace = "/kubernetes.io/namespaces/shop"
+    objects = ["/openshift.io/routes/shop/web", "/kubernetes.io/secrets/shop/web"]
+    log = Log([namespace, *objects], roots=[b"/kubernetes.io/"])
+    until = log.entry
+    log.put("/openshift.io/namespaces/default", is_object=True)
+    log.put(namespace, is_update=True, is_terminating=True)
+    log.delete(*objects, namespace)
+    assert log.groups() == [([namespace, "/kubernetes.io/*/shop/*", "/openshift.io/*/shop/*"], 3, until + 1)]

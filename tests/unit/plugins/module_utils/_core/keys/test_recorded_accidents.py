@@ -3,20 +3,24 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The printed commands bring back every key of a real accident, whatever else happens in the cluster."""
 
+import itertools
 import json
 import os
 import shlex
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys import ranking, window
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys import existing, ranking, window
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.accidents import Accidents
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.existing import KeySample
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Selection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.writes import Write
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.deletions import deletions_text
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.history import search_history
 
 from tests.support.accidents import recordings
 from tests.support.accidents.histories import History, keys_in
+from tests.support.kubernetes_objects import ENCRYPTED, built_in
+from tests.support.stored_history import StoredHistory
 from tests.unit.plugins.module_utils._core.role.data.test_deletions import commands_in, found, state
 
 SEEDS = range(int(os.environ.get("ACCIDENT_SEEDS", "1")))
@@ -24,8 +28,47 @@ NAMES = recordings.names()
 pytestmark = pytest.mark.parametrize("seed", SEEDS)
 
 
-def search(history, selection=(), scale=1, is_encrypted=False):
-    """Returns the listed groups, and the summary of the hidden ones."""
+@pytest.fixture(params=["wal", "history"])
+def search(request, tmp_path, monkeypatch):
+    """The function that returns the listed groups and the summary of the hidden ones, from either source."""
+    if request.param == "wal":
+        return search_wal
+
+    def search_snapshot(history, selection=(), scale=1, is_encrypted=False):
+        monkeypatch.setattr(existing, "_MAX_SAMPLE", 20_000 if scale == 1 else len(history.backup) // scale)
+        found = search_history(stored(history, is_encrypted).save(tmp_path / "snapshot.db"), selection)
+        return found["deletions"], found["hidden"]
+
+    return search_snapshot
+
+
+def stored(history, is_encrypted):
+    """Returns the database of an etcd that has compacted at the backup. Its revisions are the entries."""
+    database = StoredHistory()
+    database.transaction({key: value_of(key, "create", is_encrypted) for key in history.backup})
+    database.compact()
+    deleted = set()
+    for entry, requests in itertools.groupby(history.requests, key=lambda request: request.entry):
+        writes = {}
+        for request in requests:
+            if request.action == "delete":
+                writes.update(dict.fromkeys(sorted(keys_in(request, set(database.keys)))))
+                deleted.add(request.key)
+            # The WAL also has the updates that have failed, because the key was gone.
+            elif request.action == "create" or request.key in database.keys or request.key not in deleted:
+                writes[request.key] = value_of(request.key, request.action, is_encrypted)
+        database.revision = entry - 1
+        database.transaction(writes)
+    return database
+
+
+def value_of(key, action, is_encrypted):
+    if not key.startswith("/registry/"):
+        return b"value"
+    return ENCRYPTED if is_encrypted else built_in(key, is_marked=action == "mark")
+
+
+def search_wal(history, selection=(), scale=1, is_encrypted=False):
     keys = sorted(key.encode() for key in history.backup)
     sample = KeySample(scale=scale)
     for key in keys:
@@ -62,7 +105,7 @@ def requested_keys(history):
 
 @pytest.mark.parametrize("load", [0, 1, 4])
 @pytest.mark.parametrize("name", NAMES)
-def test_an_accident_is_one_group_whose_command_restores_it(name, load, seed):
+def test_an_accident_is_one_group_whose_command_restores_it(search, name, load, seed):
     history = History(name, seed, load)
     lost = history.lost_keys()
     assert lost
@@ -75,21 +118,21 @@ def test_an_accident_is_one_group_whose_command_restores_it(name, load, seed):
 
 @pytest.mark.parametrize("scale", [1, 4])
 @pytest.mark.parametrize("name", sorted(set(NAMES) - {"etcdctl-key", "kubectl-orphan"}))
-def test_an_accident_with_several_keys_comes_first(name, scale, seed):
+def test_an_accident_with_several_keys_comes_first(search, name, scale, seed):
     history = History(name, seed, load=2)
     first, *_others = printed_commands(search(history, scale=scale)[0])
     assert history.lost_keys() <= restored_by(first, history)
 
 
 @pytest.mark.parametrize("name", [name for name in NAMES if name.startswith("kubectl") and name != "kubectl-stuck"])
-def test_the_marks_of_encrypted_objects_are_inferred(name, seed):
+def test_the_marks_of_encrypted_objects_are_inferred(search, name, seed):
     history = History(name, seed, load=1)
     (command,) = printed_commands(search(history, requested_keys(history), is_encrypted=True)[0])
     assert history.lost_keys() <= restored_by(command, history)
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_the_list_leads_to_an_accident_that_larger_ones_hide(name, seed):
+def test_the_list_leads_to_an_accident_that_larger_ones_hide(search, name, seed):
     history = History(name, seed, load=0, others=6)
     groups, hidden = search(history)
     assert len(groups) + hidden["group_count"] == 7
@@ -99,7 +142,7 @@ def test_the_list_leads_to_an_accident_that_larger_ones_hide(name, seed):
 
 
 @pytest.mark.parametrize("name", ["etcdctl-shuffled", "etcdctl-prefixes", "kubectl-namespace", "kubectl-definition"])
-def test_every_deletion_has_a_group_that_restores_it_wherever_a_window_ends(name, seed, monkeypatch):
+def test_every_deletion_has_a_group_that_restores_it_wherever_a_window_ends(search, name, seed, monkeypatch):
     monkeypatch.setattr(window, "_MAX_DELETIONS", 40 + seed)
     monkeypatch.setattr(window, "_OVERLAP", 12)
     monkeypatch.setattr(ranking, "_SHOWN_WITH_SELECTION", 10**6)
@@ -119,7 +162,7 @@ def test_every_deletion_has_a_group_that_restores_it_wherever_a_window_ends(name
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_only_a_stuck_deletion_has_pending_objects(name, seed):
+def test_only_a_stuck_deletion_has_pending_objects(search, name, seed):
     groups, _hidden = search(History(name, seed, load=0))
     pending = {key for group in groups for key in group["pending"]["names"]}
     stuck = {"/registry/namespaces/stuck", "/registry/configmaps/stuck/web"}

@@ -106,6 +106,7 @@ FROM_ELSEWHERE = {
     "no_keys_selected",
     "would_be_garbage_collected",
     "deletion_in_progress",
+    "allocation_conflict",
     "misspelled_variable",
     "other_cluster_backup",
     "managed_elsewhere",

@@ -297,6 +297,7 @@ ROWS = {
     # Restores and recoveries
     "restore_from": ("/missing/a.db", to.BACKUP_SEARCH.gets("path", "/missing/a.db")),
     "restore_until": ("14", to.WAL_SEARCH.gets("with_earlier", True), to.KEY_SEARCH.gets("last_index", 14)),
+    "restore_revision": ("03", to.KEY_PLAN.gets("revision", 3)),
     "restore_keys": ("/a, b*", to.KEY_SEARCH.gets("patterns", ["/a, b*"]), to.KEY_PLAN.gets("patterns", ["/a, b*"])),
     "restore_again": (
         "second",

@@ -87,3 +87,12 @@ def test_a_warning_of_the_parser_is_passed_on():
 def test_a_key_restore_reports_the_confirmation_of_a_whole_restore(entry_point, forget, warns):
     warnings = verified(entry_point, forget=forget).warnings
     assert any("etcd_cluster_forget" in warning for warning in warnings) == warns
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "until", "is_refused"),
+    [("restore_keys", "", False), ("restore_keys", "end", True), ("restore", "", True), ("status", "", False)],
+)
+def test_a_revision_is_only_for_selected_keys_without_a_replay(entry_point, until, is_refused):
+    result = verified(entry_point, restore_revision=7, restore_until=until)
+    assert getattr(result, "code", None) == ("invalid_variable" if is_refused else None)

@@ -1,0 +1,27 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The value of etcd_cluster_restore_keys, as a selection and as printed in a command."""
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Selection, as_variable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.key_selection import key_patterns
+
+KEYS = [b"/a/1", b"/a/2", b"!b", b"b"]
+
+
+@pytest.mark.parametrize(
+    ("value", "selected"),
+    [
+        ("/a/*", [b"/a/1", b"/a/2"]),
+        ("!b", [b"!b"]),
+        (["/a/1", "!b"], [b"/a/1", b"!b"]),
+        (["*", {"except": "/a/*"}], [b"!b", b"b"]),
+        ([{"except": ["/a/1", "!b"]}, "*"], [b"/a/2", b"b"]),
+        ('["*", {"except": "*b"}]', [b"/a/1", b"/a/2"]),
+    ],
+)
+def test_a_selection_has_its_keys_also_after_it_was_printed(value, selected):
+    patterns = key_patterns(value)
+    assert list(filter(Selection(patterns).matches, KEYS)) == selected
+    assert key_patterns(as_variable(patterns)) == patterns

@@ -1,0 +1,202 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""member_keys finds the allocated values that restored Kubernetes objects would share with newer ones."""
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.kubernetes.conflicts import (
+    SLOW_ALLOCATOR,
+    conflicts_text,
+)
+
+from tests.support.kubernetes_objects import ENCRYPTED, stored_as
+from tests.unit.plugins.module_utils._module.test_member_keys import backup, names, plan, save, store, write  # noqa: F401
+
+# ruff: noqa: F811  # The fixtures are imported.
+
+OLD, NEW = "services/specs/shop/old", "services/specs/other/new"
+ADDRESS = "ipaddresses/10.0.0.1"
+CLAIM, NEW_CLAIM = "persistentvolumeclaims/shop/data", "persistentvolumeclaims/other/data"
+VOLUME, NEW_VOLUME = "persistentvolumes/disk", "persistentvolumes/newer"
+DEVICE, NEW_DEVICE = "resourceclaims/shop/gpu", "resourceclaims/other/gpu"
+DEFINITION, NEW_DEFINITION = (
+    f"apiextensions.k8s.io/customresourcedefinitions/{name}.example.com" for name in ("olds", "news")
+)
+
+
+def service(*addresses, ports=(), **spec):
+    ports = [{"nodePort": port} for port in ports]
+    return "Service", {"spec": {"clusterIPs": list(addresses), "ports": ports, **spec}}
+
+
+def address(holder, resource="services"):
+    namespace, name = holder.split("/")[-2:]
+    return "IPAddress", {"spec": {"parentRef": {"resource": resource, "namespace": namespace, "name": name}}}
+
+
+def node(*networks, **spec):
+    return "Node", {"spec": {"podCIDRs": list(networks), **spec}}
+
+
+def claim(name):
+    return "PersistentVolumeClaim", {"spec": {"volumeName": name}}
+
+
+def volume(holder="", phase="Bound"):
+    spec = {"claimRef": dict(zip(("namespace", "name"), holder.split("/")[1:], strict=True))} if holder else {}
+    return "PersistentVolume", {"spec": spec, "status": {"phase": phase}}
+
+
+def device(name="gpu-0", **fields):
+    results = [{"driver": "example.com", "pool": "node1", "device": name, **fields}]
+    return "ResourceClaim", {"status": {"allocation": {"devices": {"results": results}}}}
+
+
+def definition(group="example.com", **accepted):
+    return "", {"spec": {"group": group}, "status": {"acceptedNames": accepted}}
+
+
+@pytest.fixture(params=["protobuf", "json"])
+def planner(request, tmp_path, store, backup):
+    """The function that plans a restore of all objects of a source into a cluster with the live objects."""
+
+    def stored(value):
+        if isinstance(value, bytes):
+            return value
+        kind, fields = value
+        return stored_as(request.param if kind else "json", kind, **fields)
+
+    def encoded(objects):
+        return {f"/registry/{key}".encode(): stored(value) for key, value in objects.items()}
+
+    def planned(source, live, **options):
+        save(backup, encoded(source))
+        for key, value in encoded(live).items():
+            store.put(key, value)
+        return plan(tmp_path, patterns=["*"], **options)
+
+    return planned
+
+
+def pairs(result):
+    """Returns the value and both objects of each conflict, without the key prefix."""
+    return [
+        tuple(conflict[name].removeprefix("/registry/") for name in ("value", "restored", "holder"))
+        for conflict in result["conflicts"]
+    ]
+
+
+@pytest.mark.parametrize(
+    ("source", "live", "conflict"),
+    [
+        ({OLD: service("10.0.0.1")}, {NEW: service("10.0.0.1")}, ("cluster IP 10.0.0.1", OLD, NEW)),
+        ({OLD: service(clusterIP="10.0.0.1")}, {NEW: service("10.0.0.1")}, ("cluster IP 10.0.0.1", OLD, NEW)),
+        ({OLD: service("10.0.0.1", "FD00::0:1")}, {NEW: service("fd00::1")}, ("cluster IP fd00::1", OLD, NEW)),
+        ({OLD: service("10.0.0.1")}, {ADDRESS: address(NEW)}, ("cluster IP 10.0.0.1", OLD, NEW)),
+        ({OLD: service("10.0.0.1")}, {ADDRESS: address(NEW, "gateways")}, ("cluster IP 10.0.0.1", OLD, ADDRESS)),
+        ({ADDRESS: address(OLD)}, {NEW: service("10.0.0.1")}, ("cluster IP 10.0.0.1", OLD, NEW)),
+        ({OLD: service(ports=[0, 30080])}, {NEW: service(ports=[30080, 0])}, ("node port 30080", OLD, NEW)),
+        ({OLD: service(ports=[30080])}, {NEW: service(healthCheckNodePort=30080)}, ("node port 30080", OLD, NEW)),
+        (
+            {"minions/old": node(podCIDR="10.1.1.0/24")},
+            {"minions/new": node("fd00::/64", "10.1.0.0/23")},
+            ("Pod CIDR 10.1.1.0/24", "minions/old", "minions/new"),
+        ),
+        ({CLAIM: claim("disk")}, {NEW_CLAIM: claim("disk")}, ("volume disk", CLAIM, NEW_CLAIM)),
+        ({CLAIM: claim("disk")}, {VOLUME: volume(NEW_CLAIM, "Released")}, ("volume disk", CLAIM, NEW_CLAIM)),
+        ({VOLUME: volume(CLAIM)}, {CLAIM: claim("newer")}, ("volume claim shop/data", VOLUME, NEW_VOLUME)),
+        ({VOLUME: volume(CLAIM)}, {CLAIM: claim("")}, ("volume claim shop/data", VOLUME, CLAIM)),
+        ({DEVICE: device()}, {NEW_DEVICE: device()}, ("device example.com/node1/gpu-0", DEVICE, NEW_DEVICE)),
+        (
+            {DEFINITION: definition(plural="dbs", kind="Old")},
+            {NEW_DEFINITION: definition(plural="news", shortNames=["dbs"])},
+            ("resource name dbs.example.com", DEFINITION, NEW_DEFINITION),
+        ),
+        (
+            {DEFINITION: definition(kind="Db")},
+            {NEW_DEFINITION: definition(listKind="Db")},
+            ("kind Db.example.com", DEFINITION, NEW_DEFINITION),
+        ),
+    ],
+)
+def test_a_value_that_another_object_holds_is_a_conflict(planner, source, live, conflict):
+    planned = planner(source, live)
+    assert pairs(planned) == [conflict]
+    custom_resources = ["/registry/example.com/olds/*"] if DEFINITION in source else []
+    assert planned["conflicts"][0]["patterns"] == [*(f"/registry/{key}" for key in source), *custom_resources]
+
+
+@pytest.mark.parametrize(
+    ("source", "live"),
+    [
+        ({OLD: service("10.0.0.1", ports=[30080])}, {NEW: service("10.0.0.2", ports=[30081])}),
+        ({OLD: service("None", ports=[0])}, {NEW: service("None", ports=[0])}),
+        ({OLD: service("10.0.0.1")}, {ADDRESS: address(OLD)}),
+        ({ADDRESS: address(OLD)}, {OLD: service("10.0.0.1"), "ipaddresses/no/object/key": b""}),
+        ({OLD: service("10.0.0.1")}, {OLD: service("10.0.0.2"), NEW: service("10.0.0.1")}),
+        ({"minions/old": node("10.1.1.0/24")}, {"minions/new": node("10.1.2.0/24"), "minions/empty": node()}),
+        ({CLAIM: claim("disk")}, {VOLUME: volume(CLAIM, "Released"), NEW_CLAIM: claim("")}),
+        ({CLAIM: claim("disk")}, {VOLUME: volume(), NEW_VOLUME: volume(CLAIM, "Released")}),
+        ({DEVICE: device()}, {NEW_DEVICE: device("gpu-1"), "resourceclaims/a/pending": ("ResourceClaim", {})}),
+        ({DEVICE: device()}, {NEW_DEVICE: device(adminAccess=True)}),
+        ({DEVICE: device(shareID="a")}, {NEW_DEVICE: device(shareID="b")}),
+        ({DEFINITION: definition(kind="Db")}, {NEW_DEFINITION: definition("example.org", kind="Db")}),
+    ],
+)
+def test_what_only_resembles_a_conflict_is_none(planner, source, live):
+    planned = planner(source, live)
+    assert pairs(planned) == []
+    assert "Not checked" not in planned.warnings
+
+
+def test_a_holder_that_is_overwritten_too_gives_the_value_back(planner):
+    source = {OLD: service(ports=[30080]), NEW: service(ports=[30081])}
+    assert pairs(planner(source, {NEW: service(ports=[30080])}, accept=["keys_differ"])) == []
+
+
+@pytest.mark.parametrize(("accept", "outcome"), [([], "reassigned"), (["keys_differ"], "overwrite")])
+@pytest.mark.parametrize(
+    ("key", "saved", "live"), [(ADDRESS, address(OLD), address(NEW)), (VOLUME, volume(CLAIM), volume(NEW_CLAIM))]
+)
+def test_the_record_of_a_newer_holder_is_not_offered_for_overwriting(planner, key, saved, live, accept, outcome):
+    planned = planner({key: saved}, {key: live}, accept=accept)
+    assert (list(names(planned)), len(pairs(planned))) == ([outcome], len(accept))
+
+
+def test_a_claim_that_was_created_again_only_differs(planner):
+    assert list(names(planner({CLAIM: claim("disk")}, {CLAIM: claim("newer")}))) == ["different"]
+
+
+def test_the_address_of_a_service_is_left_out_with_it(planner):
+    planned = planner({OLD: service("10.0.0.1", ports=[30080]), ADDRESS: address(OLD)}, {NEW: service(ports=[30080])})
+    assert [conflict["patterns"] for conflict in planned["conflicts"]] == [[f"/registry/{ADDRESS}", f"/registry/{OLD}"]]
+
+
+@pytest.mark.parametrize("unreadable", [ENCRYPTED, b"k8s\0\xff", b"[1]", b"{}", b'{"spec": {"clusterIP": "x"}}'])
+@pytest.mark.parametrize("key", [OLD, NEW])
+def test_an_unreadable_object_is_named_as_not_checked(planner, unreadable, key):
+    objects = {OLD: service("10.0.0.1"), NEW: service("10.0.0.1"), key: unreadable}
+    planned = planner({OLD: objects[OLD]}, {NEW: objects[NEW]})
+    assert (pairs(planned), key in planned.warnings) == ([], True)
+
+
+@pytest.mark.parametrize("max_response_keys", [128, 3])
+def test_every_live_object_is_read(planner, store, max_response_keys):
+    store.max_response_keys = max_response_keys
+    ports = range(30000, 30200)
+    live = {f"services/specs/other/{port}": service(ports=[port]) for port in ports}
+    conflicts = planner({OLD: service(ports=ports)}, live)["conflicts"]
+    assert len(conflicts) == len(ports)
+    assert conflicts_text(conflicts).count(OLD) == 10
+
+
+def test_a_failed_read_is_not_the_absence_of_a_conflict(planner, store):
+    store.max_response_keys = 0
+    assert planner({OLD: service("10.0.0.1")}, {NEW: service("10.0.0.1")}).error == "server_error"
+
+
+def test_a_value_that_is_given_away_after_the_plan_is_found_after_the_writes(planner, tmp_path, store):
+    assert pairs(planner({OLD: service(ports=[30080]), "secrets/shop/a": ENCRYPTED}, {})) == []
+    store.put(f"/registry/{NEW}".encode(), stored_as("json", "Service", **service(ports=[30080])[1]))
+    written = write(tmp_path)
+    assert (pairs(written), SLOW_ALLOCATOR in written.warnings) == ([("node port 30080", OLD, NEW)], True)
