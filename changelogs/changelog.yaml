@@ -1341,6 +1341,9 @@ releases:
       - '**On etcd 3.4, the WAL archive of 0.6.0 uploaded new passwords in clear text**
         unless it had recipients. Change those passwords, after ``deploy`` has updated
         the timers. On another tool''s cluster, ``backup`` updates them.'
+      - '**Restored Kubernetes objects could share a cluster IP, a node port or a
+        volume with newer ones.** Check the Services and claims of earlier key restores.
+        That is now refused with ``allocation_conflict``.'
       - A run that installs the backup timer is refused with ``offsite_unusable``
         if a host lacks the off-site command's program or configuration. It used to
         fail with ``job_failed`` after its changes.
@@ -1348,6 +1351,9 @@ releases:
         updated, and whenever etcd's version changes. On etcd 3.4 with unencrypted
         uploads, it also does so when a password is set. These backups count toward
         ``etcd_cluster_backup_keep``.
+      - '``restore_keys`` without any variable saves a snapshot on the controller
+        and succeeds. It used to list the backups and fail. With a backup whose history
+        has deletions, an unusable WAL is a warning.'
       bugfixes:
       - etcd_alarm, etcd_cluster role - a compaction by the module, by ``maintain``
         or by its timer lost the keys that the last transaction had deleted and put
@@ -1367,6 +1373,10 @@ releases:
       - etcd_cluster role - a restore of one backup to ``end`` lost the writes that
         only a neighboring directory had. It is now refused with the new code ``later_writes_exist``,
         which ``etcd_cluster_accept`` can override.
+      - etcd_cluster role - a restored Kubernetes object could take the cluster IP,
+        node port, volume, Pod CIDR, device or resource name of a newer one. That
+        is now refused with the new code ``allocation_conflict``, which ``etcd_cluster_accept``
+        can override.
       - etcd_cluster role - if the WAL archive had two histories, as after a return
         to a VM snapshot, a restore could take the abandoned one. It now takes the
         one that the cluster has continued and names the other, or is refused with
@@ -1379,6 +1389,10 @@ releases:
         waits for quorum. It stayed queued, so the last committed writes were not
         uploaded. ``deploy``, or ``backup`` on another tool's cluster, updates its
         unit without a restart of etcd.
+      - etcd_cluster role - the command for a deleted namespace omitted its objects
+        below another key prefix, such as OpenShift's ``/openshift.io/``.
+      - etcd_cluster role - the deletion of a top-level prefix was grouped with an
+        earlier series of deletions within it.
       - etcd_cluster role - the summary of ``maintain`` said that no member was changed
         after it had freed space or disarmed an alarm. It now lists the compacted
         revision, the space freed on each member and the disarmed alarms. In check
@@ -1394,9 +1408,16 @@ releases:
         entry.
       - etcd_cluster role - ``etcd_cluster_restore_until`` accepts a time as it is
         written in the name of a backup.
+      - etcd_cluster role - ``restore_keys`` without variables saves a snapshot, and
+        lists the deletions in its history. They can be undone without a backup, a
+        WAL or an etcd binary.
       - etcd_cluster role - a host that lacks the program or the configuration of
         its off-site command is refused with the new code ``offsite_unusable``, before
         the cluster changes.
+      - 'etcd_cluster role - a list in ``etcd_cluster_restore_keys`` may have exceptions,
+        as ``{"except": PATTERN}``.'
+      - etcd_cluster role - add ``etcd_cluster_restore_revision``, which restores
+        keys from a revision in a snapshot's own history.
       - etcd_cluster role - each increment of the WAL archive records a checkpoint
         of the member's database. The plan and the summary of ``restore`` and ``restore_keys``
         say up to which entry a replay is verified.
@@ -1415,6 +1436,7 @@ releases:
     - 0.7.0-porting.yml
     - 0.7.0.yml
     - archive-status.yml
+    - key-history.yml
     - safe-compaction.yml
     - total-loss.yml
     - verified-replay.yml

@@ -12,6 +12,10 @@ breaking_changes:
     It now takes the continued one, or is refused with ``wal_incomplete``.'
   - '**A restore of one backup to its end ignored other hosts'' later increments** in neighboring directories.
     That is now refused with ``later_writes_exist``. Set ``etcd_cluster_restore_from`` to the whole download.'
+  - '**Restored Kubernetes objects could share a cluster IP, a node port or a volume with newer ones.**
+    Check the Services and claims of earlier key restores. That is now refused with ``allocation_conflict``.'
+  - '``restore_keys`` without any variable saves a snapshot on the controller and succeeds. It used to
+    list the backups and fail. With a backup whose history has deletions, an unusable WAL is a warning.'
   - A run that installs the backup timer is refused with ``offsite_unusable`` if a host lacks the off-site
     command's program or configuration. It used to fail with ``job_failed`` after its changes.
   - With a WAL archive, each host takes a new backup once after its timers are updated, and whenever etcd's

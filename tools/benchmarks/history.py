@@ -32,15 +32,15 @@ HISTORY_RESTORE = "restore from the history"
 WAL_LIST = "list from the WAL"
 WAL_RESTORE = "restore from the WAL"
 METHOD = f"""
-Hosts:  as for the undo rows. The history is not compacted, so it has every put.
+Hosts:  as for the undo rows. Each round restores the database, which compacts it.
 Round:  a backup, {undo.LATER_PUTS} puts, and the deletion of a prefix with {undo.DELETED_KEYS} keys.
         Then status, and for each source a listing and the printed restore. The
         keys are deleted again between the two restores, and verified after each.
 Saved:  from the start of the playbook until it prints the snapshot's path on
         the controller. The host has the snapshot earlier, before its transfer.
 WAL:    the listing is `restore --check`, which does not search the history.
-Memory: the peak of member_keys while it searches a snapshot of the given size,
-        and one of {MEMORY_FACTOR} times that size."""
+Memory: the peak of member_keys while it searches an uncompacted snapshot of
+        the given size, and one of {MEMORY_FACTOR} times that size."""
 
 
 def measure(rounds: int, size: int) -> list[Target]:

@@ -96,6 +96,9 @@ class Cascades:
         targets: list[Target] = []
         for key, container in containers.items():
             extensions = {parts.extension for parts in objects if parts.extension and key in parts.containers}
+            if group.pending["count"]:
+                # The deletion may not have reached every prefix yet.
+                extensions |= self._layout.extensions_of(container.root)
             targets += map(Target, self._layout.patterns(container, extensions))
         namespaces = set()
         for deletion, parts in zip(burst.deletions, objects):

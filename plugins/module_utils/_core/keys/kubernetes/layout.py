@@ -164,6 +164,11 @@ class Layout:
             patterns += self._namespace_patterns(prefix, name)
         return patterns
 
+    def extensions_of(self, root: bytes) -> set[bytes]:
+        """Returns the extensions that may have objects in the namespaces of a root."""
+        used = self.extensions if root == _OPENSHIFT_ROOT else self.extensions - {_OPENSHIFT_EXTENSION}
+        return {prefix for prefix in used if self._extension_of(prefix) and self._root_beside(prefix) == root}
+
     def _namespace_patterns(self, prefix: bytes, name: str) -> list[str]:
         """Returns the key patterns that select the objects of the namespace `name` below a root or an extension."""
         resources = sorted(exact_pattern(resource) for parent, resource in self._resources.items if parent == prefix)

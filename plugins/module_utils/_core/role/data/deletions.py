@@ -128,7 +128,7 @@ def _group_caveats(scope: Scope, group: DeletionData, groups: t.Sequence[Deletio
     if group["pending"]["count"]:
         yield (
             f"Marked for deletion, and waiting for finalizers: {describe_key_count(group['pending'])}. To rescue such "
-            "objects, add -e etcd_cluster_accept=keys_differ."
+            "objects, add -e etcd_cluster_accept=keys_differ. If the deletion goes on, list it again when it is done."
         )
     if group["newer"]["count"]:
         yield (

@@ -255,3 +255,13 @@ def test_a_readable_namespace_shows_any_prefix_of_an_api_server(history, tmp_pat
     history.put("/registry/secrets/namespaces/shop", value=built_in("s"))
     selected = select_keys(history.save(tmp_path / "db"), ["*"], str(tmp_path / "keys"))
     assert set(selected.managers) == {root.encode().hex(), b"/registry/".hex()}
+
+
+@pytest.mark.parametrize(
+    ("root", "extension"), [("/kubernetes.io/", "/openshift.io/"), ("/prod/", "/aggregated/"), ("/prod/", "/prod/")]
+)
+def test_a_deletion_in_progress_includes_the_prefixes_that_it_has_not_reached(history, root, extension):
+    history.put(f"{extension}routes/shop/web", f"{root}secrets/shop/a", f"{root}namespaces/shop", value=built_in("u"))
+    history.put(f"{root}namespaces/shop", value=MARKED)
+    ((patterns, _count, _until),) = history.groups()
+    assert set(patterns) == {f"{root}namespaces/shop", f"{root}*/shop/*", f"{extension}*/shop/*"}
