@@ -10,7 +10,7 @@ from ...module_utils._core.keys.kubernetes import collector
 from ...module_utils._core.keys.kubernetes.conflicts import conflict_refusal
 from ...module_utils._core.keys.restore import has_writes
 from ...module_utils._core.output.lines import wrap
-from ...module_utils._core.records.keys import ConflictData, KeyHistoryData, Outcomes, OwnedData, SearchData
+from ...module_utils._core.records.keys import ConflictData, Outcomes, OwnedData, SearchData
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import deletions, key_restore, quota, replay
@@ -46,7 +46,7 @@ def list_deletions(step: Step) -> Result:
             step.show("\n".join(wrap(selection["reason"])))
         step.show(deletions.deletions_text(run, later_writes))
         result.update(deletions=later_writes["deletions"], hidden=later_writes["hidden"])
-    _show_history(step, history)
+    step.show(history_text(run, source_file(run), history))
     return result
 
 
@@ -70,7 +70,7 @@ def plan(step: Step) -> Result:
         later_writes = _search_later_writes(step, choice)
         _show_later_writes(step, later_writes)
     if deletions.lists_deletions(run):
-        _show_history(step, key_history.search(step))
+        step.show(history_text(run, source_file(run), key_history.search(step)))
     if run.options["restore_until"]:
         if isinstance(choice, Refusal):
             step.refuse(choice)
@@ -111,12 +111,6 @@ def _show_later_writes(step: Step, later_writes: SearchData | wal.Unusable) -> N
         step.show(replay.unavailable_text(later_writes.cause))
     else:
         step.show(deletions.search_text(step.run, later_writes))
-
-
-def _show_history(step: Step, history: KeyHistoryData) -> None:
-    """Shows the deletions and the writes to selected keys in the backup's own history, if there are any."""
-    if history["deletions"] or history["writes"]:
-        step.show(history_text(step.run, source_file(step.run), history))
 
 
 def _check_conflicts(step: Step, conflicts: list[ConflictData], outcomes: Outcomes, plan_text: str) -> None:

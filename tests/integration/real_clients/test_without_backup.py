@@ -134,26 +134,32 @@ def test_a_restored_object_takes_no_address_port_or_volume_of_a_newer_one(site):
     assert site.kubectl.uids(objects) == everything
 
 
-def test_the_pod_range_of_a_node_and_the_name_of_a_definition_are_not_taken(site):
-    def define(plural):
-        names = {"plural": plural, "kind": plural.title(), "shortNames": ["short"]}
-        schema = {"openAPIV3Schema": {"type": "object"}}
-        versions = [{"name": "v1", "served": True, "storage": True, "schema": schema}]
-        spec = {"group": "example.org", "names": names, "scope": "Cluster", "versions": versions}
-        name = f"{plural}.example.org"
-        create(site, "CustomResourceDefinition", name, version="apiextensions.k8s.io/v1", spec=spec)
-        site.kubectl(f"wait crd/{name} --for=condition=Established")
+def take_exclusive_values(site, name):
+    """Creates objects of this name with a Pod CIDR, a short name, a device and a health check port."""
+    create(site, "Node", name, spec={"podCIDRs": ["10.244.1.0/24"]})
+    names = {"plural": name, "kind": f"{name.title()}Kind", "shortNames": ["short"]}
+    versions = [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}]
+    spec = {"group": "example.org", "names": names, "scope": "Cluster", "versions": versions}
+    create(site, "CustomResourceDefinition", f"{name}.example.org", version="apiextensions.k8s.io/v1", spec=spec)
+    site.kubectl(f"wait crd/{name}.example.org --for=condition=Established")
+    spec = {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": "gpu"}}]}}
+    create(site, "ResourceClaim", name, version="resource.k8s.io/v1", spec=spec)
+    results = [{"request": "gpu", "driver": "example.org", "pool": "node1", "device": "gpu-0"}]
+    status = json.dumps({"status": {"allocation": {"devices": {"results": results}}}})
+    site.kubectl(f"patch resourceclaim {name} --subresource status --type merge -p '{status}'")
+    spec = {"type": "LoadBalancer", "externalTrafficPolicy": "Local", "healthCheckNodePort": 30001}
+    create(site, "Service", name, spec={**spec, "ports": [{"port": 80}]})
 
-    define("olds")
-    create(site, "Node", "old", spec={"podCIDRs": ["10.244.1.0/24"]})
+
+def test_the_other_exclusive_values_are_read_from_real_objects(site):
+    take_exclusive_values(site, "older")
     site.play("backup")
-    site.kubectl("delete crd/olds.example.org node/old")
-    define("news")
-    create(site, "Node", "new", spec={"podCIDRs": ["10.244.0.0/23"]})
+    site.kubectl("delete crd/older.example.org node/older resourceclaim/older service/older")
+    take_exclusive_values(site, "newer")
     backup = str(max(site.folder.glob("etcd-backups/etcd/*.db")))
 
-    refused = site.failure("restore_keys", restore_from=backup, restore_keys=["*/minions/*", "*/olds.example.org"])
+    refused = site.failure("restore_keys", restore_from=backup, restore_keys=["*/older", "*/older.example.org"])
 
     assert refused["refusal"]["code"] == "allocation_conflict"
-    for name in ("minions/old", "minions/new", "olds.example.org", "news.example.org"):
-        assert name in refused["refusal"]["message"]
+    for value in ("10.244.1.0/24", "short.example.org", "example.org/node1/gpu-0", "30001"):
+        assert value in refused["refusal"]["message"]

@@ -16,6 +16,7 @@ from ...records.keys import DeletionData, HiddenData, SearchData
 from ..run.state import Run
 from .key_commands import omitted_lines, restore_command, source_file
 
+USE_OLDER_BACKUP = "For an earlier one, use an older backup."
 _PATTERNS_IN_ROW = 3
 
 
@@ -63,7 +64,11 @@ def lists_deletions(run: Run) -> bool:
 
 def deletions_text(run: Run, search: SearchData) -> str:
     """Returns a report of the deletions that a search of the WAL has found, with the commands that undo them."""
-    return report(run, since_backup(run), search, f"The WAL has no {_subject(run)} since this backup.")
+    if_none = f"The WAL has no {_subject(run)} since this backup."
+    # A key restore lists the backup's own history next.
+    if not run.operation.copies_keys:
+        if_none += f" {USE_OLDER_BACKUP}"
+    return report(run, since_backup(run), search, if_none)
 
 
 def report(run: Run, scope: Scope, search: SearchData, if_none: str) -> str:
@@ -72,7 +77,7 @@ def report(run: Run, scope: Scope, search: SearchData, if_none: str) -> str:
     if groups:
         lines = [f"The {_subject(run)} {scope.period}, the most notable first:", *_group_lines(run, scope, search)]
     else:
-        lines = wrap(f"{if_none} For an earlier one, use an older backup.")
+        lines = wrap(if_none)
     lines += ["", *_hidden_lines(run, scope, search["hidden"])]
     lines += wrap("Keys that ended with their lease are not listed, and cannot be restored.")
     if groups:

@@ -19,9 +19,9 @@ from . import deletions
 from .key_commands import restore_command
 
 TIME_IS_SHORT = (
-    "Check mode takes no snapshot, and so lists no deletions. Time is short: etcd has deleted keys only until its next "
-    "compaction, which Kubernetes requests every five minutes. Run this now without --check. It does not change the "
-    "cluster."
+    "Check mode takes no snapshot, and so lists no deletions. Time is short: etcd keeps deleted keys only until its "
+    "next compaction, which Kubernetes requests every five minutes. Run this now without --check. It does not change "
+    "the cluster."
 )
 _WITHOUT_REVISION = (
     "Without etcd_cluster_restore_revision and etcd_cluster_restore_keys, the playbook lists the deletions."
@@ -78,7 +78,7 @@ def history_text(run: Run, file: str, history: KeyHistoryData) -> str:
         ["", *wrap(f"The history in {file} reaches from {reach}, to revision {history['last_revision']}.")]
     )
     scope = deletions.in_history(file, history["first_revision"])
-    text += "\n" + deletions.report(run, scope, history, "It has no such deletion.")
+    text += "\n" + deletions.report(run, scope, history, f"It has no such deletion. {deletions.USE_OLDER_BACKUP}")
     if history["writes"]:
         text += deletions.writes_text(scope, history)
     return text

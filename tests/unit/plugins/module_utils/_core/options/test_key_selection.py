@@ -5,7 +5,8 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Selection, as_variable
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.key_selection import key_patterns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.converters import ConversionError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.key_selection import key_patterns, revision
 
 KEYS = [b"/a/1", b"/a/2", b"!b", b"b"]
 
@@ -25,3 +26,14 @@ def test_a_selection_has_its_keys_also_after_it_was_printed(value, selected):
     patterns = key_patterns(value)
     assert list(filter(Selection(patterns).matches, KEYS)) == selected
     assert key_patterns(as_variable(patterns)) == patterns
+
+
+@pytest.mark.parametrize(("value", "text"), [(7, "7"), (" 007 ", "7"), ("", ""), (None, "")])
+def test_a_revision_has_one_spelling(value, text):
+    assert revision(value) == text
+
+
+@pytest.mark.parametrize("value", [0, "-1", "1.5", "end", 10**19])
+def test_a_revision_is_a_positive_number(value):
+    with pytest.raises(ConversionError):
+        revision(value)

@@ -230,7 +230,9 @@ def test_a_namespace_is_one_group_below_every_prefix(history, root, extension, v
     history.put(f"{root}secrets/shop/a", f"{root}namespaces/shop", f"{neighbor}namespaces/other", value=built_in("u"))
     history.put(*routes, f"{extension}routes/other/web", value=value)
     history.put("/prod/orders/shop/1")
+    history.put("/in-no-directory", value=ENCRYPTED)
     expected = set(history.keys) - {
+        "/in-no-directory",
         f"{extension}routes/other/web",
         f"{neighbor}namespaces/other",
         "/prod/orders/shop/1",

@@ -91,7 +91,7 @@ def test_the_plan_and_the_summary_of_written_keys_say_how_far_the_replay_is_veri
 @pytest.mark.parametrize(
     ("stage", "outcome"),
     [
-        *(("planned", outcome) for outcome in ("different", "terminating", "lease_gone")),
+        *(("planned", outcome) for outcome in ("different", "terminating", "reassigned", "lease_gone")),
         *(("written", outcome) for outcome in ("lease_gone", "changed_since_plan", "changed_again")),
     ],
 )
