@@ -206,6 +206,8 @@ def test_backup_and_restore(site, tmp_path):
     site.play("backup", backup_dir=str(tmp_path))
     (snapshot,) = tmp_path.rglob("*.db")
     site.shell("c1", "client orders del /orders/key")
+    site.play("restore_keys", backup_dir=str(tmp_path))
+    assert len(list(tmp_path.glob("history/*.db"))) == 1
     site.play("restore_keys", restore_from=str(snapshot))
     site.play("restore_keys", restore_from=str(snapshot), restore_keys="/orders/*")
     assert read_by_client(site) == "saved"

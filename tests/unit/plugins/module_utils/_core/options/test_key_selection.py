@@ -37,3 +37,9 @@ def test_a_revision_has_one_spelling(value, text):
 def test_a_revision_is_a_positive_number(value):
     with pytest.raises(ConversionError):
         revision(value)
+
+
+@pytest.mark.parametrize("value", [[], [{"except": "/a"}], ["/a", {"exclude": "/b"}], ["/a", {"except": 7}]])
+def test_a_selection_needs_a_pattern_and_valid_exceptions(value):
+    with pytest.raises(ConversionError):
+        key_patterns(value)
