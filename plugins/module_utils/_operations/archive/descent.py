@@ -78,7 +78,8 @@ def _archived_versions(survey: Survey, series: Series, revision: int) -> t.Itera
     while files:
         middle = len(files) // 2
         changes = None
-        with contextlib.suppress(Unusable), survey.reader().open(*files[middle].found(series.stem)) as (increment, _):
+        with contextlib.suppress(Unusable), survey.reader().open(*files[middle].found(series.stem)) as opened:
+            increment, _file = opened
             header = increment.header
             changes = header.checkpoint and Changes(header.since, header.checkpoint, increment.versions())
         if not changes:
