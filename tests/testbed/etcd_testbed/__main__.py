@@ -197,7 +197,7 @@ def _fetch(versions: Sequence[str]) -> dict[str, str]:
         if fetched.source is None:
             missing[fetched.version] = fetched.problem
         outcome = f"{fetched.source}, {fetched.seconds:.0f} s" if fetched.source else "download failed"
-        print(f"  {fetched.version:8}{outcome}", flush=True)
+        print(f"  {fetched.version:7} {outcome}", flush=True)
 
     if versions:
         print(f"fetching etcd {', '.join(versions)} into {releases.CACHE}, once ...", flush=True)

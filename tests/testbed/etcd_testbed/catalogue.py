@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import tomllib
@@ -14,11 +15,29 @@ OLDEST_TESTED_MINOR = (3, 4)
 OLDEST_MAINTAINED = (3, 5, 30)
 """Older releases have membership bugs that the collection warns about or works around."""
 LATEST = "latest"
+VERSION = r"\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?"
+"""The pattern of an exact version, which may be a pre-release such as `3.8.0-alpha.0`."""
 
 
 def numbers(version: str) -> tuple[int, ...]:
-    """Parses a version such as `3.5.30` into a comparable tuple."""
-    return tuple(int(part) for part in version.split("."))
+    """Parses a version such as `3.5.30` into a comparable tuple. A pre-release has the numbers of its release."""
+    return tuple(int(part) for part in version.partition("-")[0].split("."))
+
+
+def is_pre_release(version: str) -> bool:
+    return "-" in version
+
+
+def precedence(version: str) -> tuple[tuple[int, ...], bool, str, int]:
+    """Returns the sort key of an exact version. A pre-release comes before its release."""
+    stage, _, number = version.partition("-")[2].partition(".")
+    return numbers(version), not is_pre_release(version), stage, int(number or 0)
+
+
+def reported_version(output: str) -> str | None:
+    """Returns the version in the output of `etcd --version`, or None if it has none."""
+    match = re.search(f"etcd Version: ({VERSION})", output)
+    return match[1] if match else None
 
 
 def minor(version: str) -> str:
@@ -48,10 +67,12 @@ def tested_minors() -> tuple[str, ...]:
 def exact(wanted: str) -> str:
     """Resolves a minor version (``3.6``) or ``latest`` to the newest match in the catalogue.
 
-    Returns an exact version unchanged. Raises LookupError for an unknown minor version.
+    Returns an exact version unchanged. Raises LookupError for an unknown minor version, and for any other text.
     """
-    if wanted.count(".") > 1:
+    if re.fullmatch(VERSION, wanted):
         return wanted
+    if not re.fullmatch(rf"\d+\.\d+|{LATEST}", wanted):
+        raise LookupError(f"{wanted} is not an etcd version; use a form such as 3.6, 3.6.5 or 3.8.0-alpha.0")
     matching = [version for version in load() if wanted in (minor(version), LATEST)]
     if not matching:
         raise LookupError(f"etcd {wanted} is not in {FILE.name}; specify a full version, such as {wanted}.1")

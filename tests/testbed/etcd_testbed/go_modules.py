@@ -23,6 +23,8 @@ OLDEST = (3, 5)
 SECONDS = 900
 """Timeout per step, sized for a busy machine. A whole build usually takes a minute."""
 MODULE = {"etcd": "server", "etcdctl": "etcdctl", "etcdutl": "etcdutl"}
+LIBRARIES = ("api", "client/pkg", "client", "pkg")
+"""etcd's other modules. A pre-release may still require their previous versions, which its repository replaces."""
 ENVIRONMENT = {"CGO_ENABLED": "0", "GOFLAGS": "-buildvcs=false", "GOWORK": "off"}
 TOOLCHAIN = "GOTOOLCHAIN"
 """The variable that selects Go's toolchain.
@@ -62,9 +64,8 @@ def _build(go: str, version: str, folder: Path) -> str:
     (folder / "programs").mkdir()
     environment = {**ENVIRONMENT, TOOLCHAIN: os.environ.get(TOOLCHAIN, "auto")}
     packages = {program: f"go.etcd.io/etcd/{MODULE[program]}/v3" for program in PROGRAMS}
-    run(
-        "go get", [go, "get", *(f"{package}@v{version}" for package in packages.values())], SECONDS, folder, environment
-    )
+    modules = [f"go.etcd.io/etcd/{module}/v3@v{version}" for module in (*MODULE.values(), *LIBRARIES)]
+    run("go get", [go, "get", *modules], SECONDS, folder, environment)
     for program, package in packages.items():
         command = [go, "build", "-trimpath", LINKER, "-o", f"programs/{program}", package]
         run(f"go build of {program}", command, SECONDS, folder, environment)

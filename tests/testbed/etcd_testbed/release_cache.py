@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import os
-import re
 import shutil
 import subprocess
 import tempfile
@@ -14,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from . import releases
+from . import catalogue, releases
 
 SECONDS_FOR_VERSION = 30
 PROGRAMS = ("etcd", "etcdctl", "etcdutl")
@@ -43,8 +42,8 @@ def keep(programs: Path, source: str) -> str:
     An existing release is renamed first, so running processes are unaffected.
     """
     response = run("etcd --version", [str(programs / "etcd"), "--version"], SECONDS_FOR_VERSION)
-    match = re.search(r"etcd Version: (\d+\.\d+\.\d+)", response)
-    if match is None:
+    version = catalogue.reported_version(response)
+    if version is None:
         raise FetchFailed(f"the etcd binary from {source} does not report its version: {response.strip()[:80]}")
     prepared = programs.parent / "prepared"
     prepared.mkdir()
@@ -52,7 +51,7 @@ def keep(programs: Path, source: str) -> str:
         if (programs / program).exists():
             shutil.move(programs / program, prepared / program)
     (prepared / "source").write_text(source + "\n")
-    target = releases.CACHE / match.group(1)
+    target = releases.CACHE / version
     with suppress(FileNotFoundError):
         target.rename(prepared.with_name("replaced"))
     prepared.rename(target)

@@ -30,6 +30,7 @@ from etcd_testbed import (
 from etcd_testbed.__main__ import main
 from etcd_testbed.release_cache import FetchFailed
 
+MODULES = ("server", "etcdctl", "etcdutl", "api", "client/pkg", "client", "pkg")
 KNOWN = {
     "3.3.25": ("Debian bullseye",),
     "3.5.16": ("Debian trixie", "Go modules"),
@@ -224,7 +225,7 @@ esac
     def test_the_three_programs_are_built_of_that_version(self, go, etcd_cache):
         asked = go("3.7.3")
         assert go_modules.fetch("3.7.3") == "3.7.3"
-        modules = [f"go.etcd.io/etcd/{each}/v3@v3.7.3" for each in ("server", "etcdctl", "etcdutl")]
+        modules = [f"go.etcd.io/etcd/{each}/v3@v3.7.3" for each in MODULES]
         assert asked.read_text().split() == modules
         assert sorted(path.name for path in (etcd_cache / "3.7.3").iterdir()) == [
             "etcd",
@@ -232,6 +233,12 @@ esac
             "etcdutl",
             "source",
         ]
+
+    def test_a_pre_release_is_built_and_kept_apart_from_its_release(self, go):
+        go("3.8.0-alpha.0")
+        assert main(["releases", "--fetch", "3.8.0-alpha.0"]) == 0
+        assert list(releases.cached()) == ["3.8.0-alpha.0"]
+        assert fetching.missing(["3.8.0-alpha.0", "3.8.0"]) == ["3.8.0"]
 
     def test_a_machine_without_go_is_told_what_to_install(self, monkeypatch):
         monkeypatch.setenv("PATH", "/nowhere")
@@ -337,6 +344,11 @@ class TestCommand:
         assert sorted(sources.asked) == [("Go modules", "3.6.5"), ("Go modules", "3.7.3")]
         sources.failing |= {"Go modules": "no such version", "official archive": "no such version"}
         assert main(["releases", "--fetch", "3.6.99"]) == 1
+
+    @pytest.mark.parametrize("text", ["v3.7.0", "3.7.x", "3.8.0-nightly", "three"])
+    def test_text_that_is_no_version_is_refused_before_any_download(self, sources, capsys, text):
+        assert main(["releases", "--fetch", text]) != 0
+        assert (text in capsys.readouterr().err, sources.asked) == (True, [])
 
     def test_a_minor_without_a_release_is_no_traceback(self, capsys):
         assert main(["releases", "--fetch", "3.9"]) == 2

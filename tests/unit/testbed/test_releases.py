@@ -121,3 +121,13 @@ def test_which_prints_the_programs_of_the_selected_release(monkeypatch, capsys, 
     monkeypatch.delenv(releases.OVERRIDE, raising=False)
     assert main(["releases", "--which", *arguments]) == 0
     assert capsys.readouterr().out.split() == [f"{version}/etcd", f"{version}/etcdctl"]
+
+
+@pytest.mark.parametrize(
+    ("wanted", "found"), [(None, "3.9.0"), ("3.9", "3.9.0"), ("3.10", "3.10.0-beta.10"), ("3.9.0-rc.1", "3.9.0-rc.1")]
+)
+def test_a_pre_release_is_found_only_if_no_release_fits(wanted, found, program):
+    versions = ["3.9.0-rc.1", "3.9.0", "3.10.0-alpha.0", "3.10.0-beta.2", "3.10.0-beta.10"]
+    for version in versions:
+        program(version)
+    assert (releases.find(wanted).version, list(releases.available())) == (found, versions)
