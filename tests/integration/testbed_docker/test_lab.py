@@ -207,6 +207,16 @@ def test_destroying_leaves_nothing_of_this_scenario_and_all_of_the_others(engine
     assert (len(containers_of(engine, other)), len(networks_of(engine, other))) == (1, 1)
 
 
+@pytest.mark.parametrize("config", ["{driver: {options: {clutser: 1}}, platforms: []}", "[not a configuration"])
+def test_destroy_needs_no_valid_configuration(engine, scenario, config):
+    made = scenario(1)
+    lab.create(made)
+    (made.directory / "molecule.yml").write_text(config)
+    environment = {**os.environ, **variables(made.directory, "tried")}
+    subprocess.run([sys.executable, "-m", "etcd_testbed.docker", "destroy"], env=environment, check=True, timeout=60)
+    assert (containers_of(engine, made), networks_of(engine, made)) == ([], [])
+
+
 def test_what_a_run_that_was_killed_left_goes_when_the_scenario_runs_again(engine, scenario):
     made = scenario(1)
     lab.create(made)

@@ -18,7 +18,7 @@ from .backend import CLIENTS, CUT, Backend, BackendMaker, Conditions, Host, Link
 from .certificates import Certificates
 from .gateway import Gateway, GatewayError
 from .member import Member
-from .state import State, Timing, member_name
+from .state import State, Timing
 
 if TYPE_CHECKING:
     import trustme
@@ -85,6 +85,7 @@ class Cluster:
         backend: str | BackendMaker = "processes",
         flags: Mapping[str, object] | None = None,
         user: tuple[str, str] = ("root", PASSWORD),
+        names: Sequence[str] = (),
     ) -> None:
         groups = tuple((group,) if isinstance(group, str) else tuple(group) for group in partitioned)
         self.state = State(
@@ -100,6 +101,7 @@ class Cluster:
             partitionable=partitionable,
             strict=strict,
             timing=timing,
+            names=tuple(names),
         )
         make_backend = _backend_class(backend) if isinstance(backend, str) else backend
         self._backend = make_backend(version, partitionable=self.state.needs_network)
@@ -232,12 +234,12 @@ class Cluster:
 
     def spare(self, name: str | None = None) -> Member:
         """Creates a host with an empty disk and reserved addresses, without registering or starting it."""
-        return self._new_members([name or member_name(len(self.members) + 1)])[0]
+        return self._new_members([name or self.state.name_of(len(self.members) + 1)])[0]
 
     def spares(self, count: int) -> list[Member]:
         """Creates several spare hosts in parallel."""
         existing_count = len(self.members)
-        return self._new_members([member_name(existing_count + number) for number in range(1, count + 1)])
+        return self._new_members([self.state.name_of(existing_count + number) for number in range(1, count + 1)])
 
     def _new_members(self, names: Sequence[str]) -> list[Member]:
         """Creates a spare host for each name. The new hosts inherit the current network faults."""

@@ -54,6 +54,12 @@ class State:
     """etcd's strict reconfiguration check (its default), once the state is built."""
     timing: Timing = "fast"
     """``fast``: heartbeat 50 ms, election 300 ms; ``default``: etcd's own 100 and 1000 ms."""
+    names: tuple[str, ...] = ()
+    """The names of the first hosts, in place of ``etcd1``, ``etcd2`` and so on."""
+
+    def name_of(self, number: int) -> str:
+        """Returns the name of the cluster's n-th host, counted from 1."""
+        return self.names[number - 1] if number <= len(self.names) else member_name(number)
 
     @property
     def killed(self) -> int:
@@ -81,6 +87,7 @@ class State:
     def check(self, version: str) -> None:
         """Raises :class:`ImpossibleState` if the state cannot be built with that etcd version."""
         self._check_counts()
+        self._check_names()
         self._check_learners(version)
         self._check_unstarted()
         if self.timing not in ("fast", "default"):
@@ -95,6 +102,14 @@ class State:
                 raise ImpossibleState(f"{name}={getattr(self, name)} is negative")
         if self.killed >= self.size:
             raise ImpossibleState(f"killing {self.killed} of {self.size} voters leaves none running; increase the size")
+
+    def _check_names(self) -> None:
+        if len(set(self.names)) != len(self.names):
+            raise ImpossibleState(f"the names of the hosts are not unique: {', '.join(self.names)}")
+        for name in self.names:
+            # These separate the entries of etcd's initial-cluster.
+            if "," in name or "=" in name:
+                raise ImpossibleState(f"etcd accepts no comma or equals sign in the name of a member; rename {name}")
 
     def _check_learners(self, version: str) -> None:
         release = tuple(int(part) for part in version.split(".")[:2])
@@ -115,7 +130,7 @@ class State:
         named = [name for group in self.partitioned for name in group]
         if len(named) != len(set(named)):
             raise ImpossibleState("partitioned names a member in two groups")
-        started = [member_name(number) for number in range(1, self.size + self.learners + 1)]
+        started = [self.name_of(number) for number in range(1, self.size + self.learners + 1)]
         for name in named:
             if name not in (*started, *ROLES):
                 raise ImpossibleState(

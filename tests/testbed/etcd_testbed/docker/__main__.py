@@ -51,7 +51,8 @@ def run(command: str) -> None:
         for warning in molecule_config.warnings_of_calling_scenario(os.environ):
             print(warning)
     elif command == "destroy":
-        lab.destroy(lab.Scenario.from_environment(os.environ))
+        # The configuration may have become invalid since the hosts were created.
+        lab.remove(lab.ephemeral_directory(os.environ))
     elif command == "preflight":
         from ..images import recipe
 

@@ -24,7 +24,7 @@ from .. import programs, releases, session
 from ..backend import CLIENTS, Backend, Conditions, EtcdctlFailed, Link, NotPartitionable
 from ..images import recipe
 from .engine import asking
-from .host import CLIENT_PORT, ContainerHost, Setting
+from .host import CLIENT_PORT, ContainerHost, Setting, hostname_of
 from .ownership import RUN, labels, remove_leftovers, remove_network, run_id
 from .preflight import engine_for_clusters
 
@@ -108,7 +108,7 @@ class DockerBackend(Backend):
         return tunnel.destination if tunnel else None
 
     def host(self, name: str) -> ContainerHost:
-        host = ContainerHost(name, f"{self._prefix}-{name}", self._setting, self._workers)
+        host = ContainerHost(name, f"{self._prefix}-{hostname_of(name)}", self._setting, self._workers)
         self.hosts[name] = host
         return host
 

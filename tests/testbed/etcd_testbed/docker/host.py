@@ -11,7 +11,9 @@ from __future__ import annotations
 
 import concurrent.futures
 import functools
+import hashlib
 import os
+import re
 import tarfile
 import tempfile
 import threading
@@ -99,6 +101,14 @@ class Setting:
     """Whether the hosts run a container runtime, and therefore have their own cgroup namespace."""
 
 
+def hostname_of(name: str) -> str:
+    """Returns the name itself if a container and its host can have it, or else a similar one that stays unique."""
+    if re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,62}", name):
+        return name
+    words = re.findall(r"[A-Za-z0-9]+", name[:50])
+    return "-".join([*words, hashlib.sha256(name.encode()).hexdigest()[:8]])
+
+
 class ContainerHost(Host):
     """A host whose container is created in the background. Methods that need it wait for it."""
 
@@ -108,7 +118,7 @@ class ContainerHost(Host):
 
     def __init__(self, name: str, container_name: str, setting: Setting, workers: concurrent.futures.Executor) -> None:
         self.name = name
-        self.log = setting.directory / f"{name}.log"
+        self.log = setting.directory / f"{hostname_of(name)}.log"
         self.log.touch(mode=0o600)
         self._setting = setting
         self._api = setting.engine.client.api
@@ -268,12 +278,12 @@ class ContainerHost(Host):
         """Creates and starts the container, and returns Docker's inspection result."""
         setting = self._setting
         with asking(f"create the container of {self.name}"):
-            aliases = {setting.network: self._api.create_endpoint_config(aliases=[self.name])}
+            aliases = {setting.network: self._api.create_endpoint_config(aliases=[hostname_of(self.name)])}
             network = self._api.create_networking_config(aliases)  # type: ignore[arg-type]
             container = self._api.create_container(
                 setting.image,
                 name=self.container_name,
-                hostname=self.name,
+                hostname=hostname_of(self.name),
                 labels=dict(setting.labels),
                 host_config=self._api.create_host_config(**host_settings(setting)),
                 networking_config=network,

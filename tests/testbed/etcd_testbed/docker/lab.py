@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Creates the hosts of a Molecule scenario in their initial state, and keeps them until its destroy step.
 
-A scenario lists its hosts as platforms (`etcd1`, `etcd2`, ...). `driver.options.cluster` sets the initial state, with
-the arguments of :class:`etcd_testbed.Cluster`:
+A scenario lists its hosts as platforms, whose names are also those of the members. `driver.options.cluster` sets the
+initial state, with the arguments of :class:`etcd_testbed.Cluster`:
 
     driver:
       options:
@@ -45,12 +45,12 @@ from ..images import recipe
 from ..state import State
 from . import ssh
 from .backend import NAME, DockerBackend, Place
-from .host import PYTHON, ContainerHost
+from .host import PYTHON, ContainerHost, hostname_of
 from .molecule_config import LOGIN_SCRIPT, options_of
 from .ownership import LAB, lab_labels, project_folder, remove_labelled
 from .preflight import engine_with, require_connection_plugin
 
-STATE_OPTIONS = frozenset(field.name for field in dataclasses.fields(State)) | {"flags"}
+STATE_OPTIONS = frozenset(field.name for field in dataclasses.fields(State)) - {"names"} | {"flags"}
 OPTIONS = frozenset({"capabilities", "cluster", "has_etcd", "kind", "releases", "since", "stock", "version", "writer"})
 MOLECULE_OPTIONS = frozenset({"login_cmd_template", "managed"})
 """The keys of `driver.options` that Molecule itself reads."""
@@ -88,18 +88,12 @@ class Scenario:
     @classmethod
     def from_environment(cls, variables: Mapping[str, str]) -> Scenario:
         """Returns the scenario of the `molecule` command that runs this program."""
-        try:
-            molecule = yaml.safe_load(Path(variables["MOLECULE_FILE"]).read_text())
-            name, directory = variables["MOLECULE_SCENARIO_NAME"], Path(variables["MOLECULE_EPHEMERAL_DIRECTORY"])
-        except KeyError as missing:
-            raise WrongScenario(
-                f"{missing.args[0]} is not set; this is called by the create and destroy playbooks of Molecule"
-            ) from None
+        molecule = yaml.safe_load(Path(_molecule_variable(variables, "MOLECULE_FILE")).read_text())
         options = options_of(molecule)
         return cls(
-            name=name,
-            directory=directory,
-            hosts=tuple(platform["name"] for platform in molecule["platforms"]),
+            name=_molecule_variable(variables, "MOLECULE_SCENARIO_NAME"),
+            directory=ephemeral_directory(variables),
+            hosts=tuple(platform["name"] for platform in molecule.get("platforms") or ()),
             cluster=options.get("cluster") or {},
             kind=options.get("kind", "node"),
             version=options.get("version") or variables.get(releases.CHOICE_FOR_SCENARIOS) or None,
@@ -120,10 +114,8 @@ class Scenario:
             )
         if self.cluster and not self.has_etcd:
             raise WrongScenario(f"{section}.has_etcd is false; remove {section}.cluster")
-        if self.cluster and self.hosts != tuple(f"etcd{number}" for number in range(1, len(self.hosts) + 1)):
-            raise WrongScenario(
-                f"platforms must be named etcd1, etcd2 and so on, in this order; found {', '.join(self.hosts)}"
-            )
+        if not self.hosts:
+            raise WrongScenario("the scenario has no platforms; list one for each host")
         return self
 
     @property
@@ -139,6 +131,17 @@ class Scenario:
     @property
     def inventory(self) -> Path:
         return _inventory_in(self.directory)
+
+
+def ephemeral_directory(variables: Mapping[str, str]) -> Path:
+    """Returns the ephemeral directory of the `molecule` command that runs this program."""
+    return Path(_molecule_variable(variables, "MOLECULE_EPHEMERAL_DIRECTORY"))
+
+
+def _molecule_variable(variables: Mapping[str, str], name: str) -> str:
+    if name not in variables:
+        raise WrongScenario(f"{name} is not set; this is called by the create and destroy playbooks of Molecule")
+    return variables[name]
 
 
 def _lab_id(directory: Path, project: str) -> str:
@@ -170,7 +173,7 @@ def create(scenario: Scenario) -> None:
     shutil.rmtree(scenario.files, ignore_errors=True)
     scenario.files.mkdir(parents=True, mode=0o700)
     place = Place(
-        prefix=f"{NAME}-{scenario.name}-{uuid.uuid4().hex[:6]}",
+        prefix=f"{NAME}-{hostname_of(scenario.name)}-{uuid.uuid4().hex[:6]}",
         directory=scenario.files,
         labels=lab_labels(scenario.lab, scenario.project),
         kind=scenario.kind,
@@ -190,8 +193,12 @@ def create(scenario: Scenario) -> None:
     try:
         if scenario.cluster:
             cluster = Cluster(
-                **{"timing": "default", **scenario.cluster}, version=scenario.version, backend=make_backend
+                **{"timing": "default", **scenario.cluster},
+                names=scenario.hosts,
+                version=scenario.version,
+                backend=make_backend,
             )
+            _require_platforms(scenario, cluster.state)
             cluster.start()
             lab_inventory = finish(scenario, cluster, backends[0])
         else:
@@ -208,15 +215,24 @@ def create(scenario: Scenario) -> None:
         raise
     scenario.inventory.parent.mkdir(parents=True, exist_ok=True)
     scenario.inventory.write_text(yaml.safe_dump(lab_inventory, sort_keys=False))
-    _write_login_script(scenario, place)
+    _write_login_script(scenario, backends[0])
     if scenario.has_writer:
         writing.start(scenario.files, lab_inventory["all"]["vars"]["etcd_connection"])
 
 
-def _write_login_script(scenario: Scenario, place: Place) -> None:
-    """Writes the script that `molecule login` runs with the name of a platform."""
-    script = f'exec docker exec --interactive --tty {shlex.quote(place.prefix)}-"$1" bash\n'
-    (scenario.directory / LOGIN_SCRIPT).write_text(script)
+def _require_platforms(scenario: Scenario, state: State) -> None:
+    members = state.voters + state.learners + state.unstarted_learners
+    if members > len(scenario.hosts):
+        raise WrongScenario(f"the cluster has {members} members, and only {len(scenario.hosts)} platforms are named")
+
+
+def _write_login_script(scenario: Scenario, backend: DockerBackend) -> None:
+    """Writes the script that `molecule login` runs with the name of a platform, which Molecule splits into words."""
+    cases = [
+        f"{shlex.quote(name)}) exec docker exec --interactive --tty {host.container_name} bash ;;\n"
+        for name, host in backend.hosts.items()
+    ]
+    (scenario.directory / LOGIN_SCRIPT).write_text(f'case "$*" in\n{"".join(cases)}esac\nexit 1\n')
 
 
 def _remove_module_cache(backend: DockerBackend) -> None:
@@ -243,12 +259,7 @@ def remove(directory: Path, project: str | None = None) -> None:
 
 def finish(scenario: Scenario, cluster: Cluster, backend: DockerBackend) -> dict[str, Any]:
     """Adds the idle hosts, saves each host's etcd variables, and returns the inventory."""
-    idle_count = len(scenario.hosts) - len(cluster.members)
-    if idle_count < 0:
-        raise WrongScenario(
-            f"the cluster has {len(cluster.members)} members, and only {len(scenario.hosts)} platforms are named"
-        )
-    cluster.spares(idle_count)
+    cluster.spares(len(scenario.hosts) - len(cluster.members))
     with concurrent.futures.ThreadPoolExecutor(len(cluster.members)) as pool:
         list(pool.map(ContainerHost.wait_up, backend.hosts.values()))
         environment_futures = [

@@ -34,5 +34,16 @@ class Driver(Delegated):
         script = Path(self._config.scenario.ephemeral_directory, LOGIN_SCRIPT)
         return f"sh {shlex.quote(str(script))} {{instance}}"
 
+    def ansible_connection_options(self, instance_name: str) -> dict[str, str]:
+        """Also ends a run in which Molecule skips `create` and `destroy`. It calls this for every other step."""
+        has_workers = self._config.command_args.get("workers", 1) > 1
+        if has_workers and not self._config.shared_state:
+            sysexit_with_message(
+                "with --workers, Molecule neither creates nor destroys the hosts of a scenario; omit it, or add "
+                "--shared-state to use the hosts of the scenario default",
+                code=1,
+            )
+        return super().ansible_connection_options(instance_name)
+
     def schema_file(self) -> str:
         return str(Path(__file__).with_name("schema.json"))
