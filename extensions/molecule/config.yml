@@ -28,6 +28,8 @@ provisioner:
       ${PYTHONPATH:-/dev/null}"
   config_options:
     defaults:
+      # require_hosts.py explains a run with --workers.
+      vars_plugins: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/vars_plugins
       # Otherwise a converge that matches no host would pass.
       host_pattern_mismatch: error
       interpreter_python: /usr/bin/python3

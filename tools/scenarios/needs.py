@@ -101,7 +101,7 @@ def missing_platform_image(platforms: Iterable[Mapping[str, Any]]) -> Iterator[N
     if not any(platform.get("image") == recipe.PLAIN for platform in platforms):
         return
     current = build.image_id(client, recipe.Image("plain").name)
-    if current is None or current != build.image_id(client, recipe.PLAIN):
+    if current is None or current != build.image_id(client, recipe.QUALIFIED_PLAIN):
         yield _image_need(recipe.PLAIN, "plain")
 
 
@@ -125,12 +125,24 @@ def refuse_testbed_options(config: Mapping[str, Any]) -> None:
         )
 
 
+def refuse_shared_state(config: Mapping[str, Any]) -> None:
+    """Raises WrongScenario if Molecule would run all scenarios on the hosts of `default`."""
+    from etcd_testbed.docker.lab import WrongScenario
+
+    if config.get("shared_state"):
+        raise WrongScenario(
+            "each scenario needs its own hosts, so --shared-state cannot work; omit it, or run several scenarios with "
+            'make molecule SCENARIO="NAME ..."'
+        )
+
+
 def main(created_by: str) -> None:
     # This reports a missing Docker SDK, which the modules of `etcd_testbed.docker` import.
     backend_class()
     from etcd_testbed.docker.lab import Scenario
 
     config = molecule_config.read(Path(os.environ["MOLECULE_FILE"]))
+    refuse_shared_state(config)
     if created_by == "docker":
         refuse_testbed_options(config)
     scenario = Scenario.from_environment(os.environ)

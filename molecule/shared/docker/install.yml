@@ -8,7 +8,7 @@
       ansible.builtin.shell: |
         set -e
         {% for program, container in programs.splitlines() | product(ansible_play_hosts) %}
-        docker cp --follow-link {{ program | quote }} {{ container | quote }}:/usr/bin/
+        docker cp {{ program | realpath | quote }} {{ container | quote }}:/usr/bin/{{ program | basename | quote }}
         {% endfor %}
       vars:
         version: "{{ lookup('ansible.builtin.env', 'ETCD_LAB_VERSION') }}"

@@ -9,9 +9,12 @@ Both install their own Python packages, so they need a package index.
 from __future__ import annotations
 
 import json
+import os
 import re
 import shlex
 import shutil
+import subprocess
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -82,6 +85,60 @@ def test_readme_scenarios_with_five_packages(engine, clone, five_packages, tmp_p
 
     assert (shell(freeze, checkout), contents(*untouched)) == before
     assert containers_of(engine, checkout) == []
+
+
+@pytest.fixture
+def podman(tmp_path):
+    """A Podman service without any image. Yields its address, and the command that reaches the same storage."""
+    if not shutil.which("podman") or os.geteuid() != 0:
+        raise BackendAbsent("this test needs root, and Debian's package podman")
+    settings, storage = tmp_path / "containers.conf", tmp_path / "storage.conf"
+    command = ["env", f"CONTAINERS_CONF={settings}", f"CONTAINERS_STORAGE_CONF={storage}", "podman"]
+    # Sockets and Podman's runtime directory need a short path.
+    with tempfile.TemporaryDirectory(prefix="podman-") as short:
+        # Without CAP_SYS_RESOURCE, Podman cannot apply its default limits.
+        limits = 'default_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]'
+        settings.write_text(f'[containers]\n{limits}\n[engine]\ntmp_dir = "{short}/tmp"\n')
+        storage.write_text(
+            f'[storage]\ndriver = "overlay"\ngraphroot = "{tmp_path}/storage"\nrunroot = "{short}/run"\n'
+        )
+        socket = Path(short, "socket")
+        with subprocess.Popen([*command, "system", "service", "--time=0", f"unix://{socket}"]) as service:
+            try:
+                waiting.until("Podman's socket", lambda: None if socket.exists() else "it does not exist")
+                yield f"unix://{socket}", command
+            finally:
+                service.terminate()
+        subprocess.run([*command, "rm", "--all", "--force", "--time=0"], check=True)
+        subprocess.run([*command, "rmi", "--all", "--force"], check=True)
+
+
+def test_readme_scenarios_on_podman(clone, five_packages, podman, tmp_path):
+    """The first runs with Docker's client, and the second with a `docker` like that of the package podman-docker."""
+    address, command = podman
+    wrapper = tmp_path / "programs/docker"
+    wrapper.parent.mkdir()
+    wrapper.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n')
+    wrapper.chmod(0o755)
+    for lines, tests in (([DEFAULT], "default"), ([f'PATH="{wrapper.parent}:$PATH"', NAMED], "dead_member")):
+        exit_code, output = shell([activate(five_packages), *lines], clone, DOCKER_HOST=address)
+        assert exit_code == 0, output
+        assert re.search(rf"test_{tests}\.py \.+ ", output), output
+        assert subprocess.check_output([*command, "ps", "--all", "--quiet"]) == b""
+
+
+@pytest.mark.parametrize("options", ["--workers 2 -s default -s add_to_single", "--shared-state -s dead_member"])
+def test_a_way_to_run_several_scenarios_that_cannot_work_names_make(engine, clone, five_packages, options):
+    exit_code, output = shell([activate(five_packages), f"{DEFAULT} {options}"], clone)
+    assert (exit_code != 0, "make molecule" in output, "undefined" in output) == (True, True, False), output
+    assert containers_of(engine, clone) == []
+
+
+def test_several_scenarios_run_in_turn(engine, clone, five_packages):
+    exit_code, output = shell([activate(five_packages), f"{DEFAULT} -s 'remove_last*' -s default"], clone)
+    assert exit_code == 0, output
+    assert len(re.findall(r"test_(?:remove_last_is_refused|default)\.py \.+ ", output)) == 2, output
+    assert containers_of(engine, clone) == []
 
 
 def failure_before_any_download(clone, venv, command=DEFAULT, **variables):

@@ -146,7 +146,7 @@ def require_client() -> None:
     if not shutil.which("docker"):
         raise BackendAbsent(
             "the docker command is not on PATH, and Ansible's connection to containers needs it; install the "
-            "Docker client"
+            "Docker client, or podman-docker"
         )
 
 

@@ -52,10 +52,10 @@ def bootstrap(client: docker.DockerClient, image: Image, tell: Callable[[str], N
         # With a pipe, Docker would import the partial output of a failed bootstrap.
         tar = Path(folder, "base.tar")
         run_mmdebstrap(image.suite, sources, tar)
-        repository, tag = image.bootstrapped_base.split(":")
         with tar.open("rb") as stream:
+            # Podman ignores the separate argument `tag`.
             client.api.import_image_from_data(
-                stream, repository=repository, tag=tag, changes=[f"LABEL {LABEL}=base", 'CMD ["bash"]']
+                stream, repository=image.bootstrapped_base, changes=[f"LABEL {LABEL}=base", 'CMD ["bash"]']
             )
     return image.bootstrapped_base
 

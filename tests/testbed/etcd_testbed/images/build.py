@@ -17,7 +17,7 @@ import requests.exceptions
 from .. import cache
 from .bootstrap import bootstrap
 from .errors import ImageError
-from .recipe import ARCHIVES, CONTEXT, LABEL, PLAIN, REPOSITORY, SUITE, Image, recipe_hash
+from .recipe import ARCHIVES, CONTEXT, LABEL, QUALIFIED_PLAIN, REPOSITORY, SUITE, Image, recipe_hash
 
 PULL_TIMEOUT = 300
 BUILD_TIMEOUT = 900
@@ -39,7 +39,7 @@ def build(
     with contextlib.nullcontext() if are_up_to_date else cache.locked("images", BUILD_TIMEOUT):
         make_missing(client, images, tell, refresh)
     if Image("plain") in images:
-        repository, tag = PLAIN.split(":")
+        repository, tag = QUALIFIED_PLAIN.split(":")
         client.api.tag(Image("plain").name, repository, tag)
 
 
@@ -134,7 +134,8 @@ def run_build(client: docker.DockerClient, image: Image, base: str) -> None:
 def remove(client: docker.DockerClient, tell: t.Callable[[str], None]) -> None:
     """Removes the project's unused images from all checkouts, and the bytecode cache volume."""
     for image in client.images.list(filters={"label": LABEL}):
-        names = [tag for tag in image.tags if tag.split(":")[0] == REPOSITORY]
+        # Podman lists a name with its registry.
+        names = [tag for tag in image.tags if tag.rpartition("/")[2].startswith(f"{REPOSITORY}:")]
         if not image.tags:
             names = [str(image.id)]
         for name in names:

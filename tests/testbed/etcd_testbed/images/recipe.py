@@ -30,6 +30,8 @@ KINDS = ("plain", "node", "systemd")
 
 PLAIN = f"{REPOSITORY}:plain"
 """A fixed second name of the `plain` image, for the platforms in a `molecule.yml`. Each build updates it."""
+QUALIFIED_PLAIN = f"docker.io/library/{PLAIN}"
+"""The same name in full. Podman may otherwise store it below `localhost/`, where the Docker driver does not look."""
 
 OVERRIDE = "ETCD_TEST_IMAGE"
 
