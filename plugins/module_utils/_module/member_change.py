@@ -15,6 +15,7 @@ from .._operations.host.atomic import flush
 from .._operations.host.history import encode_history
 from .._operations.host.host_files import HostFileProblem
 from .._operations.host.proc import replaced_binary
+from .._operations.host.restart_loop import find_running_service
 from .._operations.host.service import find_service
 from .._operations.service.activation import ALWAYS, IF_CHANGED, UNLESS_READY, Activation
 from .._operations.service.staged_files import Change
@@ -78,7 +79,9 @@ def change_member(module: AnsibleModule) -> Result:
             result["changed"] |= _remove_obsolete(params["obsolete"], module.check_mode)
             result["warnings"] = _check_staged_files(module, change, result["changed"])
         elif module.check_mode:
-            would_start = params["state"] == "started" and not find_service(runner_of(module), change.service).pid
+            would_start = (
+                params["state"] == "started" and not find_running_service(runner_of(module), change.service).pid
+            )
             result = {"changed": would_start or os.path.exists(change.record)}
         else:
             result = _apply_change(module, change)

@@ -13,6 +13,7 @@ from .._operations.cluster.exceptions import Refused
 from .._operations.data.rejoin import Rejoin
 from .._operations.host.atomic import flush, replace_file
 from .._operations.host.programs import Runner
+from .._operations.host.restart_loop import settled
 from .._operations.host.service import find_service
 from .._operations.restore.paths import resolve_layout
 from .._operations.restore.swap import require_stopped, staged_database, swap
@@ -88,7 +89,7 @@ def _start_or_stop(params: t.Mapping[str, t.Any], state: str, run: Runner, check
     name = params["manifest"] or params["service"]
     is_pod = bool(params["manifest"])
     supervisor = supervisor_of(run, params["service"], params["manifest"], params["data_dir"])
-    service = supervisor.find()
+    service = settled(supervisor.find) if state == "started" else supervisor.find()
     # A unit between two attempts has no process, and neither has a pod.
     is_active = service.state not in ("inactive", "failed")
     must_disable = service.is_enabled and (state == "disabled" or is_pod)

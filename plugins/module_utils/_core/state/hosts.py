@@ -116,7 +116,7 @@ class SettingChange(t.NamedTuple):
 class Host:
     """An observed host, with the name and normalised peer URLs that its member should have.
 
-    is_running: whether the service has a process.
+    is_running: whether the service has a process, other than an attempt of a restart loop.
     outdated: the settings that need a restart to take effect.
     changes: the settings that the next start changes.
     notes: what else changes on the host when its member is stopped or started.

@@ -6,16 +6,19 @@
 from __future__ import annotations
 
 import os
+import typing as t
 
 from ..._core.discovery.containers import is_engine
-from ..._core.discovery.evidence import service_of
+from ..._core.discovery.evidence import Process, in_unit, service_of
 from ..._core.discovery.files import Files
 from ..._core.discovery.instance import Host
 from ..._core.discovery.origins import DISTRIBUTIONS
 from ..._core.discovery.pods import may_run_etcd
+from ..._core.discovery.units import Unit
 from ..data.data_dir import is_in_use
 from ..host.proc import control_group
 from ..host.programs import Runner
+from ..host.restart_loop import SETTLED_SECONDS, find_running_service, state_and_age
 from .configuration import etcd_units, find_manifests
 from .host_files import read_text
 from .processes import all_processes, etcd_processes, has_exited, with_container
@@ -39,7 +42,10 @@ def observe_host(run: Runner, files: Files, service: str) -> Host:
     services += [service_of(client.group) for client in engine_clients]
     if service:
         services.append(f"{service}.service")
-    units = etcd_units(run, services, files)
+    units = [
+        _without_failing_process(run, unit) if unit.name == service or _runs_etcd(unit, servers) else unit
+        for unit in etcd_units(run, services, files)
+    ]
 
     programs = [client.command[0] for client in engine_clients]
     for unit in units:
@@ -59,3 +65,14 @@ def observe_host(run: Runner, files: Files, service: str) -> Host:
         neighbors=neighbors,
         own_group=control_group(os.getpid()),
     )
+
+
+def _runs_etcd(unit: Unit, servers: t.Iterable[Process]) -> bool:
+    return os.path.basename(unit.program) == "etcd" or any(in_unit(server.group, unit) for server in servers)
+
+
+def _without_failing_process(run: Runner, unit: Unit) -> Unit:
+    """Returns the unit without its PID if that is an attempt of a restart loop."""
+    if not unit.pid or state_and_age(unit.pid)[1] >= SETTLED_SECONDS or find_running_service(run, unit.name).pid:
+        return unit
+    return unit._replace(pid=0)

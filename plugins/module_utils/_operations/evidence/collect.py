@@ -20,6 +20,7 @@ from ..data.database_file import read_database
 from ..data.offline import read_data_directory, to_members
 from ..data.raft_files import read_span
 from ..host.programs import Runner
+from ..host.restart_loop import state_and_age
 from ..host.service import Service, find_service
 from . import binary, files, latest_run, logs, ports, process
 
@@ -70,7 +71,7 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     if service.state == "activating" and request["unit"]:
         # The next attempt of a restart loop may have begun since, and its writes would look like replaced files.
         service = find_service(run, request["unit"])
-    process_state, process_age = process.state_and_age(service.pid)
+    process_state, process_age = state_and_age(service.pid)
     is_running = bool(process_state) or is_in_use(data_dir)
     if is_running:
         last_run = latest_run.of_running(run, request, service, process_age)

@@ -10,11 +10,10 @@ import typing as t
 
 from ..._core.service.etcd_log import Failure, current_complaints, last_failure
 from ..host.programs import Runner
+from ..host.restart_loop import SETTLED_SECONDS, survives
 from ..host.service import Service
 from . import logs, process
 
-# A younger process may be the next attempt of a restart loop.
-_SETTLED_SECONDS = 10.0
 # etcd repeats its warning about the clocks every 30 s.
 _RECENT_SECONDS = 45.0
 # For an exit to reach the journal.
@@ -51,13 +50,13 @@ def of_running(run: Runner, request: t.Mapping[str, t.Any], service: Service, ag
 
     `age` is that of the process in seconds, or 0 if the process is unknown.
     """
-    if not age or age >= _SETTLED_SECONDS:
+    if not age or age >= SETTLED_SECONDS:
         return _of_settled(run, request, service, age)
     if not last_failure(logs.member_log(run, request)).reason:
         return LatestRun()
     # Only its outcome shows whether a retry fails too, so wait for it.
-    if process.survives(service.pid, _SETTLED_SECONDS - age):
-        return _of_settled(run, request, service, _SETTLED_SECONDS)
+    if survives(service.pid, SETTLED_SECONDS - age):
+        return _of_settled(run, request, service, SETTLED_SECONDS)
     time.sleep(_JOURNAL_SECONDS)
     return LatestRun(failure=last_failure(logs.member_log(run, request)))
 

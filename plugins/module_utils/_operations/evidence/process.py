@@ -13,36 +13,13 @@ import time
 from ..._core.records.evidence import OpenFiles
 from ..discovery.host_files import read_text
 from ..host.proc import read_proc
-
-_POLL_SECONDS = 0.2
-# Field indexes in /proc/PID/stat, counted after the command name (proc_pid_stat(5)).
-_STATE = 0
-_START_TICKS = 19
-
-
-def state_and_age(pid: int) -> tuple[str, float]:
-    """Returns a process's state letter and its age in seconds. The state is empty if there is no such process."""
-    fields = read_text(f"/proc/{pid}/stat").rpartition(")")[2].split()
-    if not fields:
-        return "", 0.0
-    age = time.clock_gettime(time.CLOCK_BOOTTIME) - int(fields[_START_TICKS]) / os.sysconf("SC_CLK_TCK")
-    return fields[_STATE], age
+from ..host.restart_loop import state_and_age
 
 
 def boot_time() -> float:
     """Returns when PID 1 started, which is the boot time even in a container; 0 if that process is hidden."""
     state, age = state_and_age(1)
     return time.time() - age if state else 0.0
-
-
-def survives(pid: int, seconds: float) -> bool:
-    """Waits up to `seconds` for a process to end, and returns whether it still exists."""
-    deadline = time.monotonic() + seconds
-    while state_and_age(pid)[0]:
-        if time.monotonic() >= deadline:
-            return True
-        time.sleep(_POLL_SECONDS)
-    return False
 
 
 def open_files(pid: int) -> OpenFiles | None:

@@ -10,11 +10,11 @@ from dataclasses import dataclass, field
 
 from .programs import Runner
 
-# systemctl fetches all properties anyway, so those that only unchanged.py reads cost nothing.
+# systemctl fetches all properties anyway, so those that only one caller reads cost nothing.
 _PROPERTIES = (
     "LoadState,ActiveState,SubState,UnitFileState,MainPID,NeedDaemonReload,Type,FragmentPath,DropInPaths,ExecStart,"
     "Environment,EnvironmentFiles,User,Group,SupplementaryGroups,ExecMainStartTimestamp,"
-    "ExecMainStartTimestampMonotonic,ExecMainStatus,BindsTo"
+    "ExecMainStartTimestampMonotonic,ExecMainStatus,BindsTo,NRestarts"
 )
 
 # systemctl does not flush the links that it creates and deletes there.

@@ -18,6 +18,7 @@ from ..._core.rollout import rollback
 from ..._core.service.etcd_log import failure_cause
 from ..host.proc import command_line, environment, is_executed, open_binary, replaced_binary
 from ..host.programs import Runner, binary_version
+from ..host.restart_loop import find_running_service
 from ..host.service import find_service
 from ..host.service_environment import read_environment_file
 from .dependents import record_dependents
@@ -86,7 +87,7 @@ class Activation:
         `restart` is ALWAYS, IF_CHANGED or UNLESS_READY. Waits only until etcd listens, because readiness may depend on
         other members.
         """
-        service = find_service(self._run, self._unit)
+        service = find_running_service(self._run, self._unit)
         if restart == UNLESS_READY and service.state == "active":
             self._change.discard()
             return False

@@ -40,6 +40,18 @@ def test_empty_binaries_on_all_hosts(site):
     assert follow(site, cause_of(site, "binary_unusable", *NAMES)) == ["deploy"]
 
 
+@pytest.mark.parametrize("fault", ["truncate --size=0 {binary}", "echo ETCD_LOG_LEVEL=none >> /etc/etcd/etcd.env"])
+def test_a_member_never_runs_at_any_moment_of_a_restart_loop(site, fault):
+    """Without a delay between its attempts, the unit has a main process for most of the time."""
+    loop = incidents.drop_in("RestartSec=0", "ExecStartPre=")
+    site.on_all(f"{incidents.STOP}; {loop}; {fault.format(binary=BINARY)}; {incidents.START}")
+    arguments = {"name": "n1", "peer_urls": ["http://127.0.0.1:2380"], "data_dir": "/var/lib/etcd/data"}
+    (task,) = site.play_tasks("n1", {"quorum.etcd.etcd_host_info": arguments, "loop": list(range(15))})
+    assert [result["host"]["running"] for result in task.result["results"]] == [False] * 15
+    site.play("deploy")
+    site.on_all(incidents.REMOVE_DROP_INS)
+
+
 def test_a_truncated_binary(site):
     """It is executed, and crashes."""
     site.shell("n1", fails_after(f"truncate --size=1M {BINARY}"))

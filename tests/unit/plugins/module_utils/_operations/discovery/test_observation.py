@@ -9,6 +9,7 @@ import os
 import subprocess
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.units import Unit
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery import observation
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery.host_files import HostFiles
 
@@ -30,3 +31,11 @@ def test_a_process_that_exits_while_the_units_are_read_is_omitted(monkeypatch, s
         process.stdout.readline()
         host = observation.observe_host(lambda _command: (1, "", ""), HostFiles({}), "etcd")
     assert (process.pid in [one.pid for one in host.processes]) == (state == "running")
+
+
+@pytest.mark.parametrize(("name", "program", "pid"), [("etcd", "sh", 0), ("kv", "/bin/etcd", 0), ("api", "sh", 7)])
+def test_a_members_unit_has_no_process_during_a_restart_loop(monkeypatch, name, program, pid):
+    monkeypatch.setattr(observation, "etcd_units", lambda *_arguments: [Unit(name, pid=7, command=program)])
+    monkeypatch.setattr(observation, "state_and_age", lambda _pid: ("R", 0.1))
+    (unit,) = observation.observe_host(lambda _command: (0, "MainPID=0", ""), HostFiles({}), "etcd").units
+    assert unit.pid == pid

@@ -12,8 +12,15 @@ import time
 from datetime import datetime, timedelta, timezone
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.evidence import latest_run, logs, ports, process
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.evidence import (
+    collect,
+    latest_run,
+    logs,
+    ports,
+    process,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.evidence.collect import Subject, collect_evidence
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.restart_loop import survives
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import Service
 
 from tests.unit.plugins.module_utils._operations.data import test_offline as offline
@@ -214,7 +221,7 @@ def test_a_retry_is_judged_by_its_own_outcome(host, monkeypatch, survives, reaso
             host.log({10: CRC, 18: PORT})
         return survives
 
-    monkeypatch.setattr(process, "survives", wait)
+    monkeypatch.setattr(latest_run, "survives", wait)
     host.journal = RETRIED
     host.log({10: CRC})
     latest = host.running(1, "activating")
@@ -226,8 +233,8 @@ def test_the_writes_of_a_retry_that_began_during_the_inspection_are_not_new_data
         host.log({10: CRC, host.disk.wal.stat().st_ctime - ORIGIN + 60: CRC})
         return False
 
-    monkeypatch.setattr(process, "state_and_age", {0: ("", 0), 42: ("R", 0.1)}.get)
-    monkeypatch.setattr(process, "survives", fail_again)
+    monkeypatch.setattr(collect, "state_and_age", {0: ("", 0), 42: ("R", 0.1)}.get)
+    monkeypatch.setattr(latest_run, "survives", fail_again)
     host.journal = RETRIED
     host.log({10: CRC})
     host.main_pid = 42
@@ -236,13 +243,13 @@ def test_the_writes_of_a_retry_that_began_during_the_inspection_are_not_new_data
 
 
 def test_a_first_attempt_is_not_awaited(host, monkeypatch):
-    monkeypatch.delattr(process, "survives")
+    monkeypatch.delattr(latest_run, "survives")
     host.journal = {**FAILED, 17: STARTED}
     assert host.running(1).failure.reason == ""
 
 
 def test_the_wait_for_a_process_ends():
     with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as child:
-        assert process.survives(child.pid, 0.01)
-    assert not process.survives(child.pid, 60)
+        assert survives(child.pid, 0.01)
+    assert not survives(child.pid, 60)
     assert 0 < process.boot_time() < time.time()
