@@ -27,10 +27,11 @@ from ..module_utils._core.role.options.limits import check_spelling, limits_of
 from ..module_utils._core.role.options.verification import Inputs, verify_options
 from ..module_utils._core.role.run.desired import desired_state, discovery_query
 from ..module_utils._core.role.run.operations import OPERATIONS
+from ..module_utils._core.role.run.requirements import ansible_core_warnings
 from ..module_utils._core.role.run.state import EXCLUDED_HOST, OPTIONS, PREFIX, outside_limit
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..plugin_utils._action import ROLE, Action, Result
-from ..plugin_utils._compat import as_data, extra_variables, is_extra_variable
+from ..plugin_utils._compat import ANSIBLE_VERSION, as_data, extra_variables, is_extra_variable
 from ..plugin_utils._controller_files import describe_controller
 from ..plugin_utils._given_certificates import check_given_options
 from ..plugin_utils._host_discovery import HostDiscovery
@@ -60,6 +61,8 @@ class ActionModule(Action):
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         """Returns the role's options for this host, a refusal, or in the role a `connection_error` for the host."""
+        # Ansible prints the same warning only once in a run.
+        _warn(ansible_core_warnings(ANSIBLE_VERSION))
         _valid, self._arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         self._entry_point = entry_points.selected_operation(self._arguments["entry_point"], task_vars)
         self._operation = OPERATIONS[self._entry_point]

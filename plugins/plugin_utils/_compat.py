@@ -120,7 +120,7 @@ class Loop:
 
 
 def overlooked_failures(task: t.Any, host_name: str) -> list[str]:
-    """Returns the hosts whose failure should have kept this task from running.
+    """Returns the hosts whose failure in the role should have kept this task from running.
 
     Before 2.17, `any_errors_fatal` has no effect in a block with `rescue` or `always`: the failed host waits at that
     section, and the others continue. No variable shows such a failure.
@@ -130,12 +130,13 @@ def overlooked_failures(task: t.Any, host_name: str) -> list[str]:
     iterator = _play_iterator()
     if iterator is None:
         return []
-    # The whole role may run in a user's `rescue` section, after a failure of all hosts.
-    own_failures = _count_failed_blocks(iterator.get_state_for_host(host_name))
+    role = task._role.get_name()
+    # The task itself may be in a `rescue` or `always` section of the role.
+    own_failures = _count_failed_blocks(iterator.get_state_for_host(host_name), role)
     overlooked = []
     for host in task.get_variable_manager()._inventory.get_hosts(play_of(task).hosts):
-        state, next_task = iterator.get_next_task_for_host(host, peek=True)
-        if next_task and _count_failed_blocks(state) > own_failures:
+        _next_state, next_task = iterator.get_next_task_for_host(host, peek=True)
+        if next_task and _count_failed_blocks(iterator.get_host_state(host), role) > own_failures:
             overlooked.append(host.name)
     return overlooked
 
@@ -151,12 +152,19 @@ def _play_iterator() -> t.Any:
     return None
 
 
-def _count_failed_blocks(state: t.Any) -> int:
-    """Returns how many of the nested blocks in a host's iterator state have failed."""
+def _count_failed_blocks(state: t.Any, role: str, is_in_role: bool = False) -> int:
+    """Returns how many of the nested blocks in a host's iterator state have failed within the role.
+
+    A user's block around the role does not count: it stays failed while its `rescue` or `always` section runs the role.
+    """
     if state is None:
         return 0
+    with contextlib.suppress(IndexError):
+        owner = state.get_current_block()._role
+        is_in_role = is_in_role or bool(owner and owner.get_name() == role)
     children = (state.tasks_child_state, state.rescue_child_state, state.always_child_state)
-    return bool(state.fail_state) + sum(_count_failed_blocks(child) for child in children)
+    has_failed = is_in_role and bool(state.fail_state)
+    return has_failed + sum(_count_failed_blocks(child, role, is_in_role) for child in children)
 
 
 def exception_text(result: Data) -> str:

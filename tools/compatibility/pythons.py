@@ -47,7 +47,8 @@ CI tests the role and the playbooks on ansible-core 2.22 with Python 3.14, and r
 
 Versions before 2.20 no longer receive upstream fixes. They remain supported while these tests pass, because stable
 distributions ship them, and because they manage hosts with Python 3.8. Older versions than 2.14 are
-[refused](refusals.md#ansible_unsupported).
+[refused](refusals.md#ansible_unsupported). On a newer version than 2.22, the role warns once per run, because it uses
+some of Ansible's internals.
 
 Before 2.17, a failure looks different in two ways. The other hosts report that they have stopped because of it. And if
 a host becomes unreachable during a change, Ansible ends the play without the role's cleanup, as if the run were killed.

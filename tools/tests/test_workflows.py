@@ -37,7 +37,9 @@ def test_each_ansible_core_is_tested_with_a_python_that_runs_it():
         assert python in CORES[core]
 
 
-@pytest.mark.parametrize(("name", "job"), [("test", "test"), ("test-all", "parts"), ("newest", "test")])
+@pytest.mark.parametrize(
+    ("name", "job"), [("test", "test"), ("test-all", "parts"), ("newest", "test"), ("devel", "role")]
+)
 def test_ci_has_a_python_for_the_newest_ansible_core(name, job):
     (version,) = re.findall(r"^VERSION=(.+)", (ROOT / ".ci" / "python").read_text(), re.MULTILINE)
     assert version in list(CORES.values())[-1]

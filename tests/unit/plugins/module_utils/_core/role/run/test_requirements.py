@@ -37,3 +37,11 @@ def test_the_metadata_and_the_role_name_the_same_oldest_version():
     assert load_yaml((ROLE / "meta/main.yml").read_text())["galaxy_info"]["min_ansible_version"] == oldest
     for name in ("phases/options.yml", "phases/too_old.yml", "recover.yml"):
         assert oldest in (ROLE / "tasks" / name).read_text()
+
+
+@pytest.mark.parametrize(
+    ("version", "count"), [("2.14.18", 0), ("{newest}.9", 0), ("{newest}.0.dev0", 0), ("2.100.0.dev0", 1), ("3.0.0", 1)]
+)
+def test_only_an_ansible_core_after_the_tested_ones_gets_a_warning(version, count):
+    assert list(CORES)[-1] == requirements.NEWEST_ANSIBLE_CORE
+    assert len(requirements.ansible_core_warnings(version.format(newest=list(CORES)[-1]))) == count
