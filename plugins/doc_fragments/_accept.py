@@ -28,6 +28,7 @@ options:
       - corruption_passed
       - data_lost
       - deletion_in_progress
+      - disk_error
       - disk_full
       - disk_read_only
       - keys_differ

@@ -593,9 +593,17 @@ disks:
       type: int
       returned: always
     read_only:
-      description: Whether the file system is mounted read-only.
+      description: Whether the file system is mounted read-only, or has become read-only after an error.
       type: bool
       returned: always
+    write_error:
+      description:
+        - The error with which a test write has failed, such as V(EIO), or V(ETIMEDOUT) if it was not flushed within
+          15 seconds. V(null) if it has succeeded.
+        - The module writes 4 KiB to a file without a name, also in check mode.
+      type: str
+      returned: always
+      version_added: 0.7.0
     database_size:
       description: The space that the database occupies. V(null) for the separate file system of the WAL.
       type: int
@@ -893,6 +901,13 @@ expiring:
       description: Whole days until it expires. Negative when it has expired.
       type: int
       returned: always
+refusal:
+  description:
+    - The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
+    - The code is V(disk_error) or V(disk_read_only).
+  type: dict
+  returned: when the member's files cannot be read, and their disk fails a test write
+  version_added: 0.7.0
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_info

@@ -39,7 +39,7 @@ NOT_TESTED_ON_FOREIGN = """
     last_member remove_unhealthy_first learner_not_started learner_not_live learner_not_ready learner_stalled
     not_a_learner cluster_unsettled peer_url_in_use member_not_found version_unsupported version_bug
     downgrade_in_progress lease_lost masked_result quota_unknown survivor_behind rehearsal_failed too_little_room
-    permission_denied not_etcd server_error needs_all_hosts v2_keys disk_full disk_read_only
+    permission_denied not_etcd server_error needs_all_hosts v2_keys disk_full disk_read_only disk_error
     play_unsupported ansible_unsupported python_unsupported
     invalid_variable inventory_differs binary_unavailable strategy_unsupported verification_failed job_failed
     encryption_failed identity_unusable wal_incomplete wal_mismatch entry_not_committed

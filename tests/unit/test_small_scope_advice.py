@@ -5,14 +5,18 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis import manual, outage, repairs
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import LATER
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import Advice
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report import repetition
 
 from tests.small_scope.advice import effects
-from tests.small_scope.advice.judge import DEAD_END
+from tests.small_scope.advice.judge import DEAD_END, judge
+from tests.small_scope.advice.refusals import SAME_COMMAND
 from tests.small_scope.advice.search import CIRCLE, search
 from tests.small_scope.advice.states import (
     DAMAGED,
@@ -90,3 +94,24 @@ def test_a_planted_fault_is_found(monkeypatch, module, name, fault, conditions, 
     assert not search([state]).broken
     monkeypatch.setattr(module, name, fault)
     assert requirement in {broken.requirement for broken in search([state]).broken}
+
+
+@pytest.mark.parametrize(
+    "state",
+    [
+        State((Node(EMPTIED, is_blank=True), Node(HEALTHY))),
+        State((Node(STOPPED), Node(UNSTARTED)), is_mute=True),
+        State((NEW_HOST, Node(HEALTHY), Node(LOST, LEARNER, is_listed=False))),
+        State((Node(HEALTHY), *[Node(LOST, is_listed=False), Node(UNSTARTED)] * 2)),
+    ],
+    ids=str,
+)
+def test_a_refusal_that_leads_back_to_its_command_is_found(monkeypatch, state):
+    def requirements():
+        return {broken.requirement for broken in judge(state)[1]}
+
+    assert requirements() == set()
+    monkeypatch.setattr(
+        repetition, "after_refusal", lambda observation, _result: replace(observation, is_resumable=True)
+    )
+    assert requirements() == {SAME_COMMAND}

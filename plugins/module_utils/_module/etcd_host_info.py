@@ -25,7 +25,7 @@ from .._operations.data.database_file import read_database
 from .._operations.data.raft_votes import read_votes
 from .._operations.discovery.host_files import read_text
 from .._operations.discovery.schedule import backup_settings
-from .._operations.host.disks import find_disks
+from .._operations.host.disks import find_and_test_disks
 from .._operations.host.etcd_process import running_launch
 from .._operations.host.file_facts import (
     CertificateSpec,
@@ -38,7 +38,8 @@ from .._operations.host.file_facts import (
 from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
 from .._operations.host.programs import Runner, binary_version
-from .._operations.host.service import Service, can_sandbox, find_service
+from .._operations.host.restart_loop import find_running_service, outlives_start, settled
+from .._operations.host.service import Service, can_sandbox
 from .._operations.host.service_environment import marker_variables, settings_needing_restart
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
@@ -137,7 +138,16 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    module.exit_json(**describe_host(module.params, runner_of(module)))
+    try:
+        module.exit_json(**describe_host(module.params, runner_of(module)))
+    except OSError:
+        # Only a failure needs it.
+        from .host_info_failure import disk_failure  # pylint: disable=import-outside-toplevel
+
+        result = disk_failure(module.params)
+        if not result:
+            raise
+        module.fail_json(**result)
 
 
 def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
@@ -150,7 +160,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     managed_pid = 0 if params["supervisor"] else service.pid
     launch = running_launch(managed_pid) if managed_pid else None
     # A unit that has started a container may have no process of its own.
-    is_running = bool(service.pid) or (bool(params["supervisor"]) and is_in_use(params["data_dir"]))
+    is_running = bool(service.pid) or (bool(params["supervisor"]) and _has_running_etcd(params["data_dir"], service))
     first_start = read_variables(params["first_start_file"])
     # The version that a restart would start, which may differ from the running one.
     release = binary_version(run, params["program"])
@@ -176,7 +186,6 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         },
         "history": _history_data(params) if params["history_file"] else None,
         "service": _service_data(params, run, service, managed_pid),
-        "disks": find_disks(params["data_dir"], wal_dir),
         "trust": trust,
         "system": _system_data(params, run),
         "version": release or None,
@@ -186,6 +195,8 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         **_jobs_data(params, run),
         "expiring": _expiring_certificates(params),
         "evidence": _diagnostic_evidence(params, run, service, launch, release, began) if params["evidence"] else None,
+        # Last, because a write that hangs can block later reads.
+        "disks": find_and_test_disks(params["data_dir"], wal_dir),
     }
 
 
@@ -296,11 +307,23 @@ def _find_etcd_service(params: t.Mapping[str, t.Any], run: Runner) -> Service:
     if supervisor["kind"] == NONE:
         return Service(state=_RUNNING if is_in_use(params["data_dir"]) else "inactive")
     if supervisor["kind"] == SYSTEMD:
-        return find_service(run, supervisor["name"])
+        return find_running_service(run, supervisor["name"])
     # The role's own members do not need it.
     from .._operations.service.static_pod import StaticPod  # pylint: disable=import-outside-toplevel
 
-    return StaticPod(supervisor["name"], params["data_dir"] or "").find()
+    return settled(StaticPod(supervisor["name"], params["data_dir"] or "").find)
+
+
+def _has_running_etcd(data_dir: str, service: Service) -> bool:
+    """Returns whether a process has the database open, other than an attempt of a restart loop."""
+    if not is_in_use(data_dir):
+        return False
+    # The role's own members do not need it.
+    from .._operations.discovery.processes import database_holder  # pylint: disable=import-outside-toplevel
+
+    pid = database_holder(data_dir)
+    # An embedded etcd has no process of its own.
+    return outlives_start(pid, service) if pid else is_in_use(data_dir)
 
 
 def _is_unchanged_since_start(params: t.Mapping[str, t.Any], service: Service) -> bool:

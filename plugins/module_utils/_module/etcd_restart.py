@@ -14,7 +14,7 @@ from .._core.member.plan import STOPPABLE, Goal
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import ApplyFailed
 from .._operations.data.data_dir import inspect_data_dir
-from .._operations.member.restart import Timeouts, restart, roll_back, running_member
+from .._operations.member.restart import Timeouts, require_writable, restart, roll_back, running_directories
 from .._operations.service.activation import Activation
 from .._operations.service.dependents import start_dependents
 from .._operations.service.staged_files import STAGED, Change
@@ -58,7 +58,7 @@ def restart_member(module: AnsibleModule) -> Result:
     """Restarts this host's member once it can stop safely, and waits for its return if requested.
 
     The staged files of `change_record` are activated for the restart, and rolled back if it fails.
-    Raises ApplyFailed, EtcdError, InvalidEndpoint.
+    Raises ApplyFailed, EtcdError, InvalidEndpoint, Refused.
     """
     params = module.params
     run = runner_of(module)
@@ -67,7 +67,9 @@ def restart_member(module: AnsibleModule) -> Result:
     data_dir = params["data_dir"]
     awaits_return = params["wait_for_return"]
     check_mode = module.check_mode
-    goal = _stoppable_goal(params, run)
+    directories = _member_directories(params, run)
+    goal = _stoppable_goal(params, directories)
+    require_writable(params["name"], *directories, params["accept"])
     with EndpointPool(connection_of(params)) as pool, contextlib.ExitStack() as stack:
         # An empty change, until the member may stop and the recorded change is opened.
         change = Change("", unit)
@@ -107,11 +109,15 @@ def restart_member(module: AnsibleModule) -> Result:
     return {**outcome_data(outcome, check_mode), "version": version, "seconds": seconds}
 
 
-def _stoppable_goal(params: t.Mapping[str, t.Any], run: Runner) -> Goal:
+def _member_directories(params: t.Mapping[str, t.Any], run: Runner) -> tuple[str, str]:
+    """Returns the data directory and any separate WAL directory of this host's member. Each is empty if unknown."""
+    data_dir, wal_dir = ("", "") if params["manifest"] else running_directories(run, params["service"])
+    if params["data_dir"] and (not data_dir or inspect_data_dir(params["data_dir"]).member_id):
+        return params["data_dir"], ""
+    return data_dir, wal_dir
+
+
+def _stoppable_goal(params: t.Mapping[str, t.Any], directories: tuple[str, str]) -> Goal:
     """Returns the goal that the named member can stop safely, with the ID of this host's member, or 0 if unknown."""
-    member_id = 0
-    if params["data_dir"]:
-        member_id = inspect_data_dir(params["data_dir"]).member_id
-    if not member_id and not params["manifest"]:
-        member_id = running_member(run, params["service"])
+    member_id = inspect_data_dir(*directories).member_id if directories[0] else 0
     return Goal(STOPPABLE, Identity(params["name"]), accept=frozenset(params["accept"]), local_member_id=member_id)

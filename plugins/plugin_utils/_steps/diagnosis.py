@@ -21,7 +21,7 @@ from ...module_utils._core.refusals.advice import render_advice
 from ...module_utils._core.role.clients.client_checks import client_findings
 from ...module_utils._core.role.clients.root_password import with_login_step
 from ...module_utils._core.role.identity.identity_report import clusters_text, context_of, identity_findings
-from ...module_utils._core.role.report import offers
+from ...module_utils._core.role.report import offers, repetition
 from ...module_utils._core.role.report.drift_findings import drift_findings, plaintext_findings
 from ...module_utils._core.role.report.evidence import build_observation, query_options
 from ...module_utils._core.role.run.group import connection, query_host
@@ -37,6 +37,8 @@ from .hosts import brief_inspection_options, inspect_with_evidence
 
 # The steps that start, await or query members.
 _STEPS_USING_MEMBERS = ("members.", "reboot.", "plan.", "change.finish", "identity.verify")
+# The steps whose refusal the same command would meet again.
+_STEPS_THAT_PLAN = ("plan.", "removal.check", "removal.remove", "recover.plan_recovery")
 
 
 def _query_cluster(step: Step, host: str = "") -> Result:
@@ -135,7 +137,10 @@ def explain_failure(step: Step, name: str, result: Result) -> Result:
             # After a plan, the run may have enabled TLS.
             if not run.maybe_plan:
                 observed = replace(observed, others=plaintext_findings(run))
-            return dict(failures.with_diagnosis(result, _diagnose(step, observed), context))
+            if name.startswith(_STEPS_THAT_PLAN):
+                observed = repetition.after_refusal(observed, result)
+            leads_back = repetition.leads_back(run, observed, result)
+            return dict(failures.with_diagnosis(result, _diagnose(step, observed), context, leads_back))
     return dict(failures.with_rollback_finding(result, run.member_name, context))
 
 

@@ -7,16 +7,24 @@ from __future__ import annotations
 
 from ...module_utils._core.refusals.failure import RESTART_FAILED, Failure
 from ...module_utils._core.role.existing.neighbors import running_units
+from ...module_utils._core.role.existing.startable import check_disks_of
 from ...module_utils._core.role.run.pending import has_dependents
 from .._action import Result
 from .._scope import MOVE_HOST, writes
 from .._step import Call, Step
 from . import lease
+from .hosts import brief_inspection_options
 from .members import gate_call, service_call
 
 
 def _await_stoppable_call(step: Step) -> Call:
     return gate_call(step, "stoppable", step.run.member_name, accept=step.run.options["accept"])
+
+
+def _require_disks(step: Step) -> None:
+    """Refuses to stop a member whose disk has filled up or failed since the plan, which may be several reboots old."""
+    observed = step.call(Call("etcd_host_info", brief_inspection_options(step.run)))
+    step.require(check_disks_of(step.run.updated(observed=observed), [step.run.member_name]))
 
 
 @writes(MOVE_HOST)
@@ -26,12 +34,14 @@ def before_hook(step: Step) -> Result:
     Those tasks may stop etcd, for example by updating a package.
     """
     step.when(step.run.options["before_reboot_tasks"], "etcd_cluster_before_reboot_tasks is set")
+    _require_disks(step)
     return step.call(_await_stoppable_call(step))
 
 
 @writes(MOVE_HOST)
 def before(step: Step) -> Result:
     """Waits until the cluster can spare the member, and records the dependent units to start after the reboot."""
+    _require_disks(step)
     calls = [_await_stoppable_call(step)]
     if has_dependents(step.run):
         calls.append(service_call(step.run, "dependents_recorded"))

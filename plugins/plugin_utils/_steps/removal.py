@@ -8,6 +8,7 @@ from __future__ import annotations
 from ...module_utils._core.role.data import disposal
 from ...module_utils._core.role.data.former_hosts import leaving_host
 from ...module_utils._core.role.data.removal import leaving_member
+from ...module_utils._core.role.existing.startable import check_remaining_disks
 from ...module_utils._core.role.run.cluster_checks import check_member_removed
 from ...module_utils._core.role.run.state import Run
 from .._action import Result
@@ -32,6 +33,9 @@ def check(step: Step) -> Result:
             step.show(
                 f"These units on {member.host} depend on etcd, and stay stopped once the member is removed: {units}"
             )
+    listed = run.status.get("members", ())
+    names = [member["name"] for member in listed if name == member["name"] or name.lower() == f"0x{member['id']}"]
+    step.require(check_remaining_disks(run, listed, names))
     reviewed = protections.review(step, leaving=[leaving_host(run)])
     # A member that is down is removed at once, so that nothing delays the repair.
     is_drained = leaving_member(run)["is_healthy"] and not run.check_mode

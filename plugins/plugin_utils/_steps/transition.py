@@ -9,6 +9,7 @@ import re
 
 from ...module_utils._core.role.clients.client_checks import check_clients_ready_for_rotation
 from ...module_utils._core.role.existing import adoption
+from ...module_utils._core.role.existing.startable import check_disks_of
 from ...module_utils._core.role.protection.encryption import backs_up_before_rotation
 from ...module_utils._core.role.run.cluster_checks import check_members_started
 from ...module_utils._core.role.run.group import connection
@@ -54,6 +55,7 @@ def query_urls(step: Step) -> Result:
 @reads(QUERY_HOST)
 def plan_replacement(step: Step) -> Result:
     """Shows which unusable certificates the run must replace before it can query the cluster for a plan."""
+    step.require(check_disks_of(step.run, step.run.certificate_plan["restart_together"]))
     return step.show(rotation.replacement_text(step.run))
 
 

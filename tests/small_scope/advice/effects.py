@@ -160,17 +160,23 @@ _MOVES = {
 }
 
 
+def after_moves(state, moves):
+    for move in moves:
+        state = _MOVES[move["action"]](state, reports.number_of(move["member"]["name"] or move["member"]["id"]))
+    return state
+
+
 # Playbooks
 
 
-def _run(state, playbook, variables):
+def preflight(state, playbook, variables):
     """Returns the run after its preflight."""
     options = {name: True if value == "true" else value for name, value in variables.items()}
     options.update({name: variables[name].split(",") for name in ("accept", "members") if name in variables})
     is_foreign = state.is_foreign and not all(node.is_blank for node in state.inspected.values())
     _require(playbook != "deploy" or not is_foreign, REFUSED, "managed_elsewhere")
     has_lost_host = any(node.is_listed and node.condition == LOST for node in state.nodes)
-    _require(playbook == "recover" or not has_lost_host, REFUSED, "host_unreachable")
+    _require(playbook in ("recover", "remove") or not has_lost_host, REFUSED, "host_unreachable")
     run = reports.run_of(state, "main" if playbook == "deploy" else playbook, **options)
     _accept(*check_mixed_group(run), *check_same_host(run))
     return run.updated(snapshot={"snapshot": _SNAPSHOT})
@@ -186,22 +192,21 @@ def _succeeded(result):
     return result
 
 
-def _plan(state, run):
+def plan_of(state, run):
     args = {**plan_request(run), "accept": run.options["accept"], "ca_dir": None}
     return modules.call(state, context_of(run), "etcd_cluster_plan", args)
 
 
 def _converge(state, command, is_second_pass=False):
     """Applies the plan of `deploy`, `replace` or `restart`."""
-    run = _run(state, command.action, dict(command.variables))
-    plan = _succeeded(_plan(state, run))
+    run = preflight(state, command.action, dict(command.variables))
+    plan = _succeeded(plan_of(state, run))
     # The operator knows that this is no new cluster.
     if plan["bootstrap"]:
         return None
     _accept(*check_plan_scope(run.updated(plan=plan)))
     _require(is_second_pass or not plan["restart"], STARTS_RUNNING, f"it restarts {plan['restart']}")
-    for move in plan["plan"]:
-        state = _MOVES[move["action"]](state, reports.number_of(move["member"]["name"] or move["member"]["id"]))
+    state = after_moves(state, plan["plan"])
     _require(state.has_quorum, FAILS, "the playbook waits for a quorum")
     return state if plan["complete"] else _converge(state, command, is_second_pass=True)
 
@@ -215,18 +220,18 @@ def _remove(state, command):
 
 def _confirmed(state, command, ask):
     """Runs a playbook, and runs it again with the variables of the confirmation that it asks for."""
-    run = _run(state, command.action, dict(command.variables))
+    run = preflight(state, command.action, dict(command.variables))
     result = ask(state, run)
     if result.get("refusal", {}).get("code") in CONFIRMATIONS:
         confirmations = commands_of(next_step_in(result["refusal"]), context_of(run))
         variables = {name: value for given in (command, *confirmations) for name, value in given.variables}
-        run = _run(state, command.action, variables)
+        run = preflight(state, command.action, variables)
         result = ask(state, run)
     _succeeded(result)
     return run
 
 
-def _plan_recovery(state, run):
+def plan_recovery(state, run):
     hosts = [recovery_host(host, reports.data_directory(state, reports.number_of(host["name"]))) for host in run.hosts]
     args = {"hosts": hosts, "accept": run.options["accept"], "survivor": run.options["recover_from"]}
     args["database_only"] = run.options["recover_database_only"]
@@ -234,8 +239,8 @@ def _plan_recovery(state, run):
 
 
 def _recover(state, command):
-    run = _confirmed(state, command, _plan_recovery)
-    _succeeded(_plan(state, run))
+    run = _confirmed(state, command, plan_recovery)
+    _succeeded(plan_of(state, run))
     survivor = state.numbered[reports.number_of(run.options["recover_from"])]
     _require(survivor.has_good_copy or not any(node.has_good_copy for node in state.inspected.values()), DISCARDS)
     _require(
@@ -245,7 +250,7 @@ def _recover(state, command):
 
 
 def _restore(state, command):
-    _confirmed(state, command, _plan)
+    _confirmed(state, command, plan_of)
     _require(not any(node.has_good_copy for node in state.inspected.values()), DISCARDS)
     return _new_cluster(state)
 

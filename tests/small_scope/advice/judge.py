@@ -14,12 +14,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.id
     identity_findings,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import build_observation
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import Planners, verified_diagnosis
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import verified_diagnosis
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import check_reachable_hosts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.group import desired_members
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import FAILURE, Finding
 
-from . import effects, modules, reports
+from . import effects, modules, refusals, reports
 from .effects import Violation
 from .states import State
 
@@ -46,6 +46,11 @@ def judge(state):
             requirement, details = violation.args
             steps = [f"{finding.code} {finding.member}: {wording(finding.next_step, context)}" for finding in findings]
             broken.append(Broken(requirement, state, "\n      ".join([details, *steps])))
+    for playbook, variables in refusals.commands(state):
+        try:
+            refusals.check_refusal(state, playbook, variables)
+        except Violation as violation:
+            broken.append(Broken(violation.args[0], state, violation.args[1]))
     return successors, broken[:1]
 
 
@@ -55,9 +60,8 @@ def diagnoses(state):
     context = context_of(run)
     for refusal in check_reachable_hosts(run):
         return context, [[Finding(refusal.code, refusal.message, refusal.next_step)]]
-    ask = partial(modules.call, state, context)
-    planners = Planners(ask, lambda host: {"directory": reports.data_directory(state, reports.number_of(host))})
-    compared = ask("etcd_cluster_info", {"desired_members": desired_members(run)})
+    planners = modules.planners(state, context)
+    compared = planners.ask("etcd_cluster_info", {"desired_members": desired_members(run)})
     responses = [{key: value for key, value in compared.items() if key not in ("plan", "refusal")}]
     if compared.get("plan") or compared.get("refusal"):
         responses.append(compared)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from functools import partial
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Consent, recover
@@ -19,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report im
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import render_advice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import Planners
 from ansible_collections.quorum.etcd.plugins.module_utils._module import (
     etcd_cluster_info,
     etcd_cluster_plan,
@@ -40,6 +42,13 @@ def call(state, context, module, args):
         result = failure_result(result)
     texts = {key: result[key] for key in ("refusal", "error", "findings") if key in result}
     return {**result, **render_advice(texts, context, keeps_remedies=True)}
+
+
+def planners(state, context):
+    def read_data(host):
+        return {"directory": reports.data_directory(state, reports.number_of(host))}
+
+    return Planners(partial(call, state, context), read_data)
 
 
 def _cluster_info(cluster, params, context):

@@ -12,6 +12,7 @@ from ..health import disks
 from ..health.causes import causes_first, is_explained
 from ..health.consistency import DIFFERS
 from ..health.job_findings import job_concerns
+from ..refusals import refusal as codes
 from ..state.finding import FAILURE, Finding
 from ..state.model import STALLING_DISKS
 from . import clocks, membership, network, repairs, symptoms
@@ -139,7 +140,10 @@ def _uninspected_host_findings(roster: Roster) -> t.Iterator[Finding]:
     for host, name in observation.unreachable.items():
         step = repairs.unreachable_host_step(roster, host) if name else ""
         yield Finding("host_unreachable", f"The host {host} cannot be reached.", step, name)
-    for host, (name, error) in observation.failed.items():
+    for host, (name, error, refusal) in observation.failed.items():
+        if refusal and refusal.code in (codes.DISK_ERROR, codes.DISK_READ_ONLY):
+            yield Finding(refusal.code, f"On {host}, {refusal.message}.", refusal.next_step, name)
+            continue
         step = "Correct that error, and run this again."
         yield Finding("inspection_failed", f"The host {host} could not be inspected.", step, name, (error,))
     if observation.skipped:

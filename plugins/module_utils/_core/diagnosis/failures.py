@@ -23,6 +23,9 @@ _SYMPTOMS = frozenset(
         *("connection_refused", "timeout", "tls_error", "restart_failed", "rollback_failed", "rollback_unsafe"),
         *("no_quorum", "would_lose_quorum", "member_unhealthy", "member_unstarted", "remove_unhealthy_first"),
         *("cluster_unsettled", "learner_not_started", "learner_not_live", "learner_stalled", "verification_failed"),
+        "another_learner",
+        # This includes a cluster in which no member has a TCP client URL.
+        "not_etcd",
         # The files show more than the hashes: a stopped member's data, and which copies are independent.
         *("member_corrupt", "corruption_undecided"),
     )
@@ -62,13 +65,15 @@ def with_rollback_finding(result: Result, member: str, context: str) -> Result:
     return {**result, "findings": [finding.data(context)]}
 
 
-def with_diagnosis(result: Result, diagnosis: Diagnosis, context: str) -> Result:
+def with_diagnosis(result: Result, diagnosis: Diagnosis, context: str, leads_back: bool = False) -> Result:
     """Returns a failed result with the findings of the diagnosis added.
 
-    Its code stays. Known causes follow the message, and their next steps replace that of the symptom.
+    Its code stays. Known causes follow the message, and their next steps replace that of the symptom. With
+    `leads_back`, that step is the command that has just failed, so any finding has a better one.
     """
     result = {**result, "findings": [finding.data(context) for finding in diagnosis.findings]}
-    if all(finding.code in _OBVIOUS for finding in diagnosis.causes):
+    has_new_cause = any(finding.code not in _OBVIOUS for finding in diagnosis.causes)
+    if not (has_new_cause or (leads_back and diagnosis.findings)):
         return result
     causes = "".join(f"\nCause: {_describe_cause(cause)}" for cause in diagnosis.causes)
     step = _next_step(diagnosis, context)

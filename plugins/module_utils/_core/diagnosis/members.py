@@ -19,6 +19,7 @@ from ..state.peer_urls import addresses
 from . import binaries, exits, repairs, stored_data
 from .copies import Disagreement, find_disagreement
 from .disks import disk_findings
+from .listeners import UNIX_SOCKET_ONLY, listener_findings
 from .observation import MemberHost, Observation
 from .roster import Roster
 
@@ -119,7 +120,7 @@ def _repair_step(roster: Roster, host: MemberHost, cause: Finding) -> Content:
         return repairs.readmit_step(roster, host)
     if host in roster.held:
         return Command("It starts once the difference between the members is resolved.", WAIT)
-    if cause.code in (*stored_data.MOVED, exits.REMOVED.code):
+    if cause.code in (*stored_data.MOVED, exits.REMOVED.code, UNIX_SOCKET_ONLY):
         return ""
     if cause.code == "address_changed" and not cause.next_step:
         return repairs.new_address_step(roster, host, is_configured=_has_new_address(observation, host))
@@ -152,6 +153,7 @@ def _failure_causes(observation: Observation, host: MemberHost) -> t.Iterator[Fi
     yield from _file_limit_findings(host)
     if not observation.responds(host):
         yield from _process_findings(host)
+        yield from listener_findings(observation, host)
 
 
 def _file_limit_findings(host: MemberHost) -> t.Iterator[Finding]:

@@ -56,10 +56,11 @@ class MemberHost(t.NamedTuple):
 
 
 class Uninspected(t.NamedTuple):
-    """The member name of a host whose inspection has failed, and the error."""
+    """The member name of a host whose inspection has failed, and the error. `refusal` is its known cause."""
 
     name: str
     error: str
+    refusal: Objection | None = None
 
 
 class Copy(t.NamedTuple):
@@ -107,6 +108,8 @@ class Observation:
     renew_before_days: float = 0
     # A run has failed in the middle of a change, which it continues when it is repeated.
     is_resumable: bool = False
+    # The refusal of the present run's plan.
+    refusal: Objection | None = None
 
     @property
     def has_quorum(self) -> bool:

@@ -21,7 +21,7 @@ from ..records.evidence import KnownMember
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import FOREIGN, Advice, Text, advise, either, in_order, join_advice
-from ..refusals.remedy import REPLACE_HOSTS, Command
+from ..refusals.remedy import REPLACE_HOSTS, RERUN, Command
 from ..state.quorum import Quorum
 from . import manual
 from .observation import MemberHost
@@ -30,7 +30,7 @@ from .outage import outage_step
 from .rejoin import join_commands, removal_command, step_after_join, step_before_join, step_before_removal
 from .roster import Roster, label_of, responds
 
-_RESUME = "Start the member (run this playbook again)."
+_RESUME = advise("Start the member ({}).", Command("run this playbook again", RERUN))
 _INSPECT = "The repair depends on the other hosts. Run quorum.etcd.status so that it inspects all of them."
 _WITH_ITS_TOOL = "with the tool that installed it"
 

@@ -68,13 +68,15 @@ class ServiceData(t.TypedDict):
 
 
 class Disk(t.TypedDict):
-    """The space on a file system that holds a member's database or WAL."""
+    """The space on a file system that holds a member's database or WAL, and whether it accepts writes."""
 
     path: str
     size: int | None
     free: int | None
     free_inodes: int | None
     read_only: bool
+    # The name of the error of a test write, such as EIO.
+    write_error: str | None
     # None if the database is on another file system.
     database_size: int | None
     leftovers: dict[str, int]

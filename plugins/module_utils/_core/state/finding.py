@@ -20,7 +20,7 @@ WARNINGS = frozenset(
         *("learner_waiting", "even_size", "duplicate_name", "member_unlisted", "version_skew", "downgrade"),
         *("version_bug", "fragmented", "lag", "data_not_compared", "job_skipped", "drift", "drift_unknown"),
         *("slow_disk", "slow_peer", "leader_changes", "clock_skew", "disk_low", "member_restarted"),
-        *("host_not_inspected", "receiving_snapshot", "links_unverified"),
+        *("host_not_inspected", "receiving_snapshot", "links_unverified", "writes_unverified"),
     )
 )
 

@@ -59,7 +59,13 @@ def has_stored_keys(data_dir: str) -> bool:
     That is any database on which etcd has started, even if no client has written to it.
     """
     database = os.path.join(data_dir, "member", "snap", "db")
-    return os.access(database, os.R_OK) and _has_data(database)
+    try:
+        return _has_data(database)
+    except (FileNotFoundError, NotADirectoryError, PermissionError):
+        return False
+    except OSError:
+        # Its disk has failed.
+        return True
 
 
 def is_locked(database: str) -> bool:

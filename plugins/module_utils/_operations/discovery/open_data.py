@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import contextlib
+import errno
 import os
 import re
 import time
@@ -55,11 +55,16 @@ def _open_data_files(pid: int) -> dict[str, list[os.stat_result]]:
     by_name: dict[str, list[os.stat_result]] = {}
     for descriptor in os.listdir(f"/proc/{pid}/fd"):
         link = f"/proc/{pid}/fd/{descriptor}"
-        with contextlib.suppress(FileNotFoundError):
+        try:
             file = os.stat(link)
             match = _DATA_FILE.fullmatch(os.readlink(link))
-            if match:
-                by_name.setdefault(match[1], []).append(file)
+        except OSError as error:
+            # A file system that has shut down fails every request. The inspection of the disks reports that.
+            if error.errno in (errno.ENOENT, errno.EIO):
+                continue
+            raise
+        if match:
+            by_name.setdefault(match[1], []).append(file)
     return by_name
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures the file systems that hold a member's database and WAL."""
+"""Measures and tests the file systems that hold a member's database and WAL."""
 
 from __future__ import annotations
 
@@ -11,8 +11,10 @@ import os
 import time
 import typing as t
 
+from ..._core.state.write_errors import READ_ONLY
 from ..data.data_dir import is_in_use, is_locked, wal_directory
 from .atomic import remove
+from .trial_write import write_error
 
 if t.TYPE_CHECKING:
     from ..._core.records.hosts import Disk
@@ -23,6 +25,16 @@ _LOCK_SECONDS = 60
 _EXT_INTERNAL_BLOCKS = 4096
 
 
+def find_and_test_disks(data_dir: str, wal_dir: str = "") -> list[Disk]:
+    """Returns the result of `find_disks`, with that of a test write to each file system."""
+    disks = find_disks(data_dir, wal_dir)
+    directories = (os.path.join(data_dir, "member", "snap"), wal_directory(data_dir, wal_dir))
+    for disk, directory in zip(disks, directories):
+        disk["write_error"] = write_error(_test_directory(_nearest_existing(directory)))
+        disk["read_only"] |= disk["write_error"] == READ_ONLY
+    return disks
+
+
 def find_disks(data_dir: str, wal_dir: str = "") -> list[Disk]:
     """Returns the usage of the database's file system, followed by that of the WAL's if they are different."""
     snap_path = os.path.join(data_dir, "member", "snap")
@@ -30,7 +42,7 @@ def find_disks(data_dir: str, wal_dir: str = "") -> list[Disk]:
     database = _stat_matching(snap_path, "db")
     is_root = any(file.st_uid == 0 for file in database.values())
     disks = [_measure_disk(snap_path, data_dir, is_root)]
-    if os.stat(_nearest_existing(snap_path)).st_dev != os.stat(_nearest_existing(wal_path)).st_dev:
+    if _mount_of(snap_path) != _mount_of(wal_path):
         disks.append(_measure_disk(wal_path, wal_path, is_root))
     database_disk = disks[0]
     database_disk["database_size"] = _allocated_bytes(database.values())
@@ -83,6 +95,7 @@ def _measure_disk(directory: str, reported_path: str, is_root: bool) -> Disk:
         "free": free_bytes,
         "free_inodes": free_inodes,
         "read_only": bool(usage.f_flag & os.ST_RDONLY),
+        "write_error": None,
         "database_size": None,
         "leftovers": {},
         "wal_spare": None,
@@ -90,10 +103,33 @@ def _measure_disk(directory: str, reported_path: str, is_root: bool) -> Disk:
 
 
 def _nearest_existing(path: str) -> str:
-    """Returns the real path or, if that does not exist, its nearest ancestor that does."""
+    """Returns the real path or, if that does not exist or may not be read, its nearest ancestor that can be."""
     path = os.path.realpath(path)
-    while not os.path.exists(path):
-        path = os.path.dirname(path)
+    try:
+        os.stat(path)
+    except (FileNotFoundError, NotADirectoryError, PermissionError):
+        return _nearest_existing(os.path.dirname(path))
+    except OSError:
+        # A file system that has failed may reject every request. Its parent directory is on another disk.
+        return path
+    return path
+
+
+def _mount_of(path: str) -> tuple[int, int] | None:
+    """Returns the device of a path and whether it is mounted read-only there, or None if its file system has failed."""
+    path = _nearest_existing(path)
+    try:
+        return os.stat(path).st_dev, os.statvfs(path).f_flag & os.ST_RDONLY
+    except OSError:
+        return None
+
+
+def _test_directory(path: str) -> str:
+    """Returns the directory for the test write to a path's file system: the path, unless it has a WAL."""
+    parent = os.path.dirname(path)
+    # The diagnosis takes a change of the WAL directory for replaced data.
+    if _stat_matching(path, "*.wal") and _mount_of(parent) == _mount_of(path):
+        return parent
     return path
 
 

@@ -13,7 +13,9 @@ import typing as t
 
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.deploy.move import RESTART
+from ..._core.diagnosis.disks import disk_faults
 from ..._core.member.plan import RUNNING, STARTED, Goal
+from ..._core.refusals.start import refuse_failures
 from ..._core.rollout.rollback import only_lags_or_lost_vote
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
@@ -23,6 +25,7 @@ from ..cluster.observe import observe
 from ..cluster.startup import wait_for_response
 from ..cluster.waiting import Clock
 from ..data.data_dir import inspect_data_dir
+from ..host.disks import find_and_test_disks
 from ..host.etcd_process import running_settings
 from ..host.programs import Runner
 from ..host.service import find_service
@@ -159,12 +162,25 @@ def roll_back(
         return activation.handle_failure(error, verify, storage_versions)
 
 
-def running_member(run: Runner, unit: str) -> int:
-    """Returns the ID of the member that a unit runs; 0 if it runs none or permission is denied."""
+def running_directories(run: Runner, unit: str) -> tuple[str, str]:
+    """Returns the data directory and any separate WAL directory of the etcd that a unit runs.
+
+    Both are empty if it runs none, if its settings are in a configuration file, or if permission is denied.
+    """
     try:
         settings = running_settings(find_service(run, unit).pid)
     except OSError:
-        return 0
-    if not settings:
-        return 0
-    return inspect_data_dir(settings["data-dir"], settings.get("wal-dir", "")).member_id
+        return "", ""
+    return settings.get("data-dir", ""), settings.get("wal-dir", "")
+
+
+def require_writable(name: str, data_dir: str, wal_dir: str, accept: t.Container[str]) -> None:
+    """Raises Refused if a member could not start again, because one of its disks accepts no writes.
+
+    Does nothing if the directories are unknown or have no data, as with paths in a container.
+    """
+    if not data_dir or inspect_data_dir(data_dir, wal_dir).is_vacant:
+        return
+    refusal = refuse_failures(disk_faults(name, find_and_test_disks(data_dir, wal_dir)), accept)
+    if refusal:
+        raise Refused(refusal)

@@ -7,13 +7,16 @@ from __future__ import annotations
 
 import typing as t
 
-from ...diagnosis.disks import disk_findings
+from ...diagnosis.disks import disk_faults, disk_findings
+from ...records.cluster import MemberData
 from ...records.discovery import Discovery
 from ...records.options import Options
 from ...refusals import refusal as codes
-from ...refusals.advice import join_advice
 from ...refusals.refusal import Refusal
-from ...state.finding import FAILURE, Finding
+from ...refusals.start import UNABLE_TO_START, refuse_failures
+from ...state.finding import Finding
+from ...state.hosts import UNREADABLE
+from ...state.quorum import Quorum
 from ..run.operations import operation_of
 from ..run.state import Run
 from .takeover import replaces_unit
@@ -25,8 +28,11 @@ def check_units(run: Run) -> t.Iterator[Refusal]:
     This check precedes the plan, because a mask hides the unit's settings, and looks like a former member's unit file.
     """
     selected = run.options["members"] if run.operation.selects_members else ()
-    hosts = (host for host in run.everywhere if not selected or host.member_name in selected)
-    return _refuse_failures(run, hosts, _mask_findings)
+    findings: list[Finding] = []
+    for host in run.everywhere:
+        if not selected or host.member_name in selected:
+            findings += _mask_findings(host)
+    return _refusals(run, findings)
 
 
 def check_masked_takeover(options: Options, discovery: Discovery) -> Refusal | None:
@@ -36,21 +42,69 @@ def check_masked_takeover(options: Options, discovery: Discovery) -> Refusal | N
     """
     is_masked = options.get("service") in discovery.get("masked", ())
     if is_masked and (operation_of(options).takes_over or replaces_unit(options)):
-        return _start_refusal([_mask_finding(options["service"], "this host")])
+        return refuse_failures([_mask_finding(options["service"], "this host")], accept=())
     return None
 
 
+def check_unreadable_disks(run: Run) -> t.Iterator[Refusal]:
+    """Refuses to plan for data that cannot be read because its disk has failed. A plan would offer to wipe it."""
+    findings = []
+    for host in run.everywhere:
+        if host.observed["host"]["data_dir"]["state"] == UNREADABLE:
+            findings += _faults(host)
+    return _refusals(run, findings)
+
+
 def check_disks(run: Run) -> t.Iterator[Refusal]:
-    """Refuses a plan that stops a member whose disk may keep it from starting again."""
-    # An attempt to start a member that is already stopped does no harm.
-    stopped = {*run.plan["restart"], *run.plan.get("upgrade", ()), *run.plan.get("downgrade", ())}
-    return check_disks_of(run, stopped)
+    """Refuses a plan that stops a member whose disk may keep it from starting again, or whose vote is needed."""
+    plan = run.plan
+    stopped = {*plan["restart"], *plan.get("upgrade", ()), *plan.get("downgrade", ())}
+    findings = _findings_of_running(run, stopped)
+    # Such a move stops a running member too. It frees the member's space, or has its own check of it.
+    replaced = {move["member"]["name"] for move in plan["plan"] if move["action"] in ("wipe", "restore")}
+    for host in run.everywhere:
+        may_restart = host.member_name in plan["start"] and host.observed["host"]["running"]
+        if host.member_name in replaced or may_restart:
+            findings += _faults(host)
+    removed = {move["member"]["name"] for move in plan["plan"] if move["action"] == "remove"}
+    refusals = list(_refusals(run, dict.fromkeys(findings)))
+    yield from refusals or check_remaining_disks(run, plan["members"], stopped | removed)
 
 
 def check_disks_of(run: Run, stopped: t.Container[str]) -> t.Iterator[Refusal]:
     """Refuses to stop the running members named in `stopped` if a disk may keep them from starting again."""
-    hosts = (host for host in run.everywhere if host.member_name in stopped and host.observed["host"]["running"])
-    return _refuse_failures(run, hosts, lambda host: disk_findings(host.member_name, host.observed))
+    return _refusals(run, _findings_of_running(run, stopped))
+
+
+def check_remaining_disks(run: Run, members: t.Sequence[MemberData], stopped: t.Container[str]) -> t.Iterator[Refusal]:
+    """Refuses to stop a member if the quorum would then depend on one whose disk accepts no writes.
+
+    Such a member looks healthy while the cluster is idle, and exits or hangs with the next write.
+    """
+    voters = [member for member in members if not member["is_learner"]]
+    healthy = [voter["name"] for voter in voters if voter["healthy"]]
+    faults = []
+    for host in map(run.of, run.reachable):
+        if host.member_name in healthy:
+            faults += [fault for fault in _faults(host) if fault.code not in run.options["accept"]]
+    working = [name for name in healthy if all(fault.member != name for fault in faults)]
+    # The members stop one at a time.
+    if any(name in stopped for name in working) and not Quorum(len(voters), len(working) - 1).holds:
+        yield from _refusals(run, faults, "the members that keep running may be too few for a quorum")
+
+
+def _findings_of_running(run: Run, names: t.Container[str]) -> list[Finding]:
+    """Returns the findings about the disks of the named members, except those that are stopped already."""
+    findings: list[Finding] = []
+    for host in run.everywhere:
+        # An attempt to start a member that is already stopped does no harm.
+        if host.member_name in names and host.observed["host"]["running"]:
+            findings += disk_findings(host.member_name, host.observed)
+    return findings
+
+
+def _faults(run: Run) -> list[Finding]:
+    return list(disk_faults(run.member_name, run.observed["disks"]))
 
 
 def _mask_findings(run: Run) -> t.Iterator[Finding]:
@@ -68,21 +122,8 @@ def _mask_finding(unit: str, host: str) -> Finding:
     return Finding(codes.UNIT_MASKED, f"The unit {unit} is masked on {host}.", step)
 
 
-def _refuse_failures(
-    run: Run, hosts: t.Iterable[Run], findings_of: t.Callable[[Run], t.Iterable[Finding]]
-) -> t.Iterator[Refusal]:
-    """Yields a single refusal for all failures on these hosts that the user has not accepted, if there are any."""
-    failures = []
-    for host in hosts:
-        for finding in findings_of(host):
-            if finding.severity == FAILURE and finding.code not in run.options["accept"]:
-                failures.append(finding)
-    if failures:
-        yield _start_refusal(failures)
-
-
-def _start_refusal(findings: t.Sequence[Finding]) -> Refusal:
-    """Returns one refusal that combines these findings on why etcd may be unable to start."""
-    causes = " ".join(finding.message for finding in findings).rstrip(".")
-    steps = join_advice(" ", [*(finding.next_step for finding in findings), "Then run this again."])
-    return Refusal(findings[0].code, f"etcd may be unable to start. {causes}", steps)
+def _refusals(run: Run, findings: t.Iterable[Finding], effect: str = UNABLE_TO_START) -> t.Iterator[Refusal]:
+    """Yields a single refusal for all failures that the user has not accepted, if there are any."""
+    refusal = refuse_failures(findings, run.options["accept"], effect)
+    if refusal:
+        yield refusal

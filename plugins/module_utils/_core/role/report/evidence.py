@@ -10,6 +10,7 @@ import typing as t
 
 from ...config.host_network import HostNetwork
 from ...diagnosis.observation import MemberHost, Observation, Result, Uninspected
+from ...diagnosis.offers import objection_in
 from ...discovery.origins import DISTRIBUTIONS, Distribution
 from ...records.discovery import Data
 from ...records.hosts import Observed
@@ -123,7 +124,11 @@ def build_observation(
     names = {host: options["member_name"] for host, options in run.options_of.items()}
     absent = [host for host in run.group if host not in inspected]
     errors = {host: _inspection_error(run.of(host)) for host in absent}
-    failed = {host: Uninspected(names.get(host, host), error) for host, error in errors.items() if error}
+    failed = {
+        host: Uninspected(names.get(host, host), error, objection_in(_inspection(run.of(host)), context_of(run)))
+        for host, error in errors.items()
+        if error
+    }
     skipped = [host for host in absent if host not in run.play_hosts and host not in run.excluded]
     if any(finding.code in _NOT_ONE_CLUSTER for finding in identity):
         cluster = {**cluster, "healthy": False}
@@ -142,9 +147,14 @@ def build_observation(
     )
 
 
+def _inspection(run: Run) -> Result:
+    """Returns the result of the host's inspection, even a failed one. It is empty if there is none."""
+    return run.read("observed", shared=False) or {}
+
+
 def _inspection_error(run: Run) -> str:
     """Returns why the inspection failed on a host that is up, or an empty string if the host may be down."""
-    result = run.read("observed", shared=False) or {}
+    result = _inspection(run)
     error = " ".join(str(result.get("msg", "")).split())
     is_up = _HOST_RESPONDS.search(error) if result.get("unreachable") else result.get("failed")
     if is_up:

@@ -32,6 +32,7 @@ from ..run.host_prerequisites import check_foreign_files, check_overridden_setti
 from ..run.operations import OPERATIONS
 from ..run.requests import recovery_host
 from ..run.state import Run, label
+from .repetition import repeats_run
 
 # The refusals that rule out `recover`. Its others ask for the operator's confirmation, and print the variables for it.
 _AGAINST_RECOVERY = (codes.QUORUM_ALIVE, codes.QUORUM_CAN_RETURN, codes.NO_SURVIVOR)
@@ -67,6 +68,8 @@ def verified_diagnosis(run: Run, observation: Observation, planners: Planners) -
 
 def objection_to(run: Run, observation: Observation, offer: Offer, planners: Planners) -> Objection | None:
     """Returns why a suggested playbook would refuse to run. None if it would not, or if that cannot be verified."""
+    if observation.refusal and repeats_run(run, offer):
+        return observation.refusal
     refusals = _preflight_refusals(run, observation, offer)
     if not refusals and dict(offer.variables) == {"restore_from": "FILE", "restore_until": END}:
         verdicts = archive_verdicts(run, observation, on_new_hosts=False)

@@ -18,7 +18,7 @@ from ...tls.certificates import ROTATE_FIRST
 from ..clients.client_checks import check_client_urls_stay_open
 from ..data.rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
 from ..existing.neighbors import check_neighbors
-from ..existing.startable import check_disks, check_units
+from ..existing.startable import check_disks, check_units, check_unreadable_disks
 from ..identity.identity_advice import neighbor_step
 from ..tls.signing import check_signing, keyless_state, lacks_keys, unusable_ca_dir
 from . import limit
@@ -68,6 +68,13 @@ def check_monitoring_targets(run: Run, in_lockstep: bool = True) -> t.Iterator[R
             "etcd_cluster_monitoring_dir has no default, because the inventory is not a single file or directory",
             "Set etcd_cluster_monitoring_dir to a directory on the controller.",
         )
+    for options in run.options_of.values():
+        if not (options["metrics_urls"] or options["client_urls"]):
+            yield Refusal(
+                codes.INVALID_VARIABLE,
+                f"{options['member_name']} advertises only a Unix socket, which Prometheus cannot scrape",
+                "Add a TCP URL, such as http://ADDRESS:2381, to its listen-metrics-urls, and restart it.",
+            )
     # With `serial` or the strategy `free`, other hosts may still run the role.
     may_follow = [host for host in run.active_hosts if host not in run.batch or not in_lockstep]
     missing = [host for host in run.group if not run.latest_options(host) and host not in may_follow]
@@ -110,6 +117,7 @@ def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
     desired = run.desired
     certificates = run.certificate_plan
     yield from check_units(run)
+    yield from check_unreadable_disks(run)
     for refusal in check_mixed_group(run):
         yield refusal
         return

@@ -9,6 +9,7 @@ from functools import partial
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_restart as module
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import disks
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.host_files import Access, File
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import restart
@@ -18,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.st
 from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.host_leases import give_lease
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
+from tests.unit.plugins.module_utils._operations.restore.test_point_in_time import write_member
 from tests.unit.plugins.module_utils._operations.scripted_cluster import peer_url
 
 UNTESTED_OPTIONS = {"stall_timeout": "It limits only the waits of a promotion, and a restart promotes no member."}
@@ -75,7 +77,9 @@ def test_unit_is_restarted_after_its_member_has_given_up_leadership(host, option
 @pytest.mark.option("data_dir")
 @pytest.mark.parametrize(("name", "code", "restarts"), [("m2", None, [("etcd", 1)]), ("m3", "ambiguous_identity", [])])
 def test_data_directory_must_belong_to_the_member(host, monkeypatch, tmp_path, name, code, restarts):
-    monkeypatch.setattr(module, "inspect_data_dir", {str(tmp_path): DataDir(DATA, member_id=2)}.get)
+    monkeypatch.setattr(
+        module, "inspect_data_dir", lambda path, *_wal: DataDir(DATA, member_id=2 * (path == str(tmp_path)))
+    )
     assert host.etcd_restart(name, data_dir=str(tmp_path)).refusal == code
     assert host.restarts == restarts
 
@@ -85,9 +89,26 @@ def test_data_directory_must_belong_to_the_member(host, monkeypatch, tmp_path, n
     ("name", "code", "restarts"), [("m2", None, [("orders", 1)]), ("m3", "ambiguous_identity", [])]
 )
 def test_unit_must_run_the_member(host, monkeypatch, name, code, restarts):
-    monkeypatch.setattr(module, "running_member", lambda _run, unit: {"orders": 2}[unit])
+    monkeypatch.setattr(module, "running_directories", lambda _run, unit: {"orders": ("/data", "/wal")}[unit])
+    monkeypatch.setattr(
+        module, "inspect_data_dir", lambda *paths: {("/data", "/wal"): DataDir(DATA, member_id=2)}[paths]
+    )
     assert host.etcd_restart(name, service="orders").refusal == code
     assert host.restarts == restarts
+
+
+@pytest.mark.option("accept", "check_mode")
+@pytest.mark.parametrize("check_mode", [False, True])
+@pytest.mark.parametrize(("error", "code"), [("EROFS", "disk_read_only"), ("EIO", "disk_error")])
+def test_member_with_a_failed_disk_is_restarted_only_with_its_own_code(
+    host, monkeypatch, tmp_path, error, code, check_mode
+):
+    write_member(tmp_path / "member")
+    monkeypatch.setattr(module, "running_directories", lambda _run, _unit: (str(tmp_path), ""))
+    monkeypatch.setattr(disks, "write_error", lambda _directory: error)
+    assert host.etcd_restart("m1", accept=all_codes_but(code), check_mode=check_mode).refusal == code
+    assert (host.restarts, host.cluster.leader) == ([], 1)
+    assert host.etcd_restart("m1", accept=among_unrelated(code), check_mode=check_mode).changed
 
 
 @pytest.mark.option("manifest", "data_dir")

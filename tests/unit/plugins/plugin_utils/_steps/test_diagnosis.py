@@ -125,3 +125,15 @@ def test_a_host_that_is_lost_meanwhile_does_not_end_the_diagnosis():
     answers = [{}, AnsibleConnectionFailure("no route"), {}]
     step = diagnosed("members.stop", incident, etcd_gate=refused("no_quorum"), etcd_host_info=answers)
     assert "host_unreachable" in [one["code"] for one in step.result["findings"]]
+
+
+@pytest.mark.parametrize(
+    ("name", "failure", "is_offered"),
+    [("plan.cluster", "etcd_cluster_plan", False), ("members.stop", "etcd_gate", True)],
+)
+def test_only_a_refused_plan_rules_out_its_own_playbook(name, failure, is_offered):
+    """The members were running when the plan was made, and are stopped now."""
+    incident = Incident(entry_point="main").down("h2").down("h3")
+    step = diagnosed(name, incident, **{failure: [refused("no_quorum", terms.RESTORE_QUORUM), {}]})
+    next_step = step.result["refusal"]["next_step"]
+    assert ("quorum.etcd.deploy" in next_step, "systemctl start" in next_step) == (is_offered, not is_offered)

@@ -6,29 +6,38 @@
 import pytest
 
 from tests.support.module_results import output
+from tests.unit.plugins.module_utils._core.role.existing.test_startable import BROKEN
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import Run
 from tests.unit.plugins.plugin_utils._steps.checked import RENEWAL, play
 
 TURN = {"host": "h1"}
 GATE = "etcd_gate stoppable"
+INSPECTION = "etcd_host_info"
 
 
-@pytest.mark.parametrize(("tasks", "labels"), [("patch.yml", [GATE]), ("", [])])
+@pytest.mark.parametrize(("tasks", "labels"), [("patch.yml", [INSPECTION, GATE]), ("", [])])
 def test_a_hook_waits_for_the_gate(tasks, labels):
     assert play("reboot.before_hook", Run("reboot", before_reboot_tasks=tasks).context(move=TURN)).labels == labels
 
 
 def test_a_reboot_waits_for_the_gate_and_ends_with_a_lease_and_a_running_member():
     state = Run("reboot").context(move=TURN)
-    assert play("reboot.before", state).labels == [GATE]
+    assert play("reboot.before", state).labels == [INSPECTION, GATE]
     assert play("reboot.after", state).labels == [RENEWAL, "etcd_gate running"]
+
+
+@pytest.mark.parametrize("name", ["reboot.before_hook", "reboot.before"])
+@pytest.mark.parametrize(("accept", "outcome"), [([], "disk_error"), (["disk_error"], "ok")])
+def test_a_disk_that_has_failed_since_the_plan_stops_the_reboot(name, accept, outcome):
+    state = Run("reboot", before_reboot_tasks="patch.yml", accept=accept).context(move=TURN)
+    assert play(name, state, etcd_host_info={"disks": [BROKEN]}).outcome == outcome
 
 
 def test_a_disabled_member_is_started_before_its_dependents():
     run = Run("reboot")
     run.observed()["service"].update(enabled=False, dependents=["app.service"])
-    assert play("reboot.before", run.context(move=TURN)).labels == [GATE, "member_service dependents_recorded"]
+    assert play("reboot.before", run.context(move=TURN)).labels[1:] == [GATE, "member_service dependents_recorded"]
     after = play("reboot.after", run.context(move=TURN)).labels
     assert after[1:] == ["member_service started", "etcd_gate running", "member_service dependents_started"]
 

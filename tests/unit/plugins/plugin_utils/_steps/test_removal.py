@@ -6,6 +6,7 @@
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
 
+from tests.unit.plugins.module_utils._core.role.existing.test_startable import BROKEN
 from tests.unit.plugins.module_utils._core.role.runs import SCRIPT, Run, member
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import planned_disposal
@@ -65,3 +66,10 @@ def test_the_remaining_hosts_get_the_remaining_endpoints():
     (file,) = play("removal.update_script", run.context()).args("etcd_host_files")["files"]
     assert (file["path"], "10.0.0.3" in file["content"]) == (SCRIPT, False)
     assert play("removal.update_script", run.context("h3")).outcome == "idle"
+
+
+@pytest.mark.parametrize(("name", "outcome"), [("n1", "disk_error"), ("0xa1", "disk_error"), ("n3", "ok")])
+def test_no_removal_leaves_the_quorum_to_a_failed_disk(name, outcome):
+    run = removing(name)
+    run.observed("h3")["disks"] = [BROKEN]
+    assert play("removal.check", run.context()).outcome == outcome

@@ -6,6 +6,7 @@
 import pytest
 
 from tests.unit.plugins.module_utils._core.role.clients.test_clients import UNREACHABLE, with_clients
+from tests.unit.plugins.module_utils._core.role.existing.test_startable import BROKEN
 from tests.unit.plugins.module_utils._core.role.runs import Run, member
 from tests.unit.plugins.plugin_utils._steps.checked import play
 
@@ -47,3 +48,11 @@ def test_new_cas_wait_for_all_members_and_a_backup(healthy, labels):
 def test_no_stage_locks_out_an_unreachable_client(guards_clients, outcome):
     state = with_clients("rotate_certificates", UNREACHABLE).context()
     assert play("transition.confirm_stage", state, {"guards_clients": guards_clients}).outcome == outcome
+
+
+@pytest.mark.parametrize(("restarted", "outcome"), [(["n2"], "disk_error"), ([], "ok")])
+def test_a_new_ca_restarts_no_member_with_a_failed_disk(restarted, outcome):
+    run = Run()
+    run.certificates.update(unusable=["n2"], restart_together=restarted)
+    run.observed("h2")["disks"] = [BROKEN]
+    assert play("transition.plan_replacement", run.context()).outcome == outcome

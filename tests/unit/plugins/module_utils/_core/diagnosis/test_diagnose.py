@@ -60,7 +60,9 @@ def moved(incident, host):
 
 def full(incident, host):
     disk = {"path": "/data", "size": 10**9, "free": 0, "free_inodes": None, "read_only": False, "leftovers": {}}
-    incident.down(host, CRC).observed(host)["disks"] = [{**disk, "database_size": 10**6, "wal_spare": 0}]
+    incident.down(host, CRC).observed(host)["disks"] = [
+        {**disk, "database_size": 10**6, "wal_spare": 0, "write_error": "ENOSPC"}
+    ]
 
 
 FAULTS = [

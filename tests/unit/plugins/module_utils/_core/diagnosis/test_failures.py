@@ -49,3 +49,10 @@ def test_cause_of_a_rollback_is_in_its_error():
     (found,) = with_rollback_finding(failed, "n3", "playbook")["findings"]
     assert (found["code"], found["member"]) == ("port_in_use", "n3")
     assert with_rollback_finding(NO_RESPONSE, "n3", "playbook") == NO_RESPONSE
+
+
+@pytest.mark.parametrize(("code", "expected"), [("disk_error", "disk_error"), ("path_unusable", "inspection_failed")])
+def test_a_failed_disk_is_the_cause_of_a_failed_inspection(code, expected):
+    incident = Incident().silent("h3").failed("h3")
+    incident.of["h3"]["observed"]["refusal"] = {"code": code, "message": "EIO", "next_step": "Repair it."}
+    assert [(finding["code"], finding["member"]) for finding in incident.findings()][:1] == [(expected, "n3")]

@@ -50,7 +50,7 @@ def test_a_moved_member_waits_only_for_a_repair_that_does_not_wait_for_it(reason
 
 
 @pytest.mark.parametrize(
-    ("fields", "expected"), [({}, ["deploy"]), ({"is_resumable": True}, []), ({"skipped": ["h4"]}, [])]
+    ("fields", "expected"), [({}, ["deploy"]), ({"is_resumable": True}, ["rerun"]), ({"skipped": ["h4"]}, [])]
 )
 def test_an_unfinished_join_is_no_loss_of_data(fields, expected):
     incident = Incident().emptied("h3")

@@ -119,6 +119,7 @@ FROM_ELSEWHERE = {
     "would_affect_other_etcd",
     "disk_full",
     "disk_read_only",
+    "disk_error",
     "unit_masked",
     "host_unreachable",
     "would_drop_settings",

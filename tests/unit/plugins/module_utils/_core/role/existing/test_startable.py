@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.host_pr
 
 from tests.support.accepted_codes import all_codes_but
 
-from ..runs import Run
+from ..runs import Run, member, move
 
 MB = 1_000_000
 DISK = {
@@ -23,10 +23,12 @@ DISK = {
     "free": 500 * MB,
     "free_inodes": None,
     "read_only": False,
+    "write_error": None,
     "database_size": 20 * MB,
     "leftovers": {},
     "wal_spare": 64 * MB,
 }
+BROKEN = {**DISK, "write_error": "EIO"}
 
 
 @pytest.mark.parametrize(
@@ -45,6 +47,16 @@ DISK = {
         ({"free_inodes": 0}, True, "disk_full"),
         ({"free_inodes": 50}, True, "disk_low"),
         ({"read_only": True, "free": 0}, False, "disk_read_only"),
+        ({"write_error": "EIO", "free": 0}, True, "disk_error"),
+        ({"write_error": "ETIMEDOUT"}, True, "disk_error"),
+        ({"write_error": "ESTALE", "size": None, "free": None}, False, "disk_error"),
+        ({"write_error": "ENOSPC", "free": 0}, True, "disk_full"),
+        ({"write_error": "ENOSPC", "free_inodes": 0}, True, "disk_full"),
+        ({"write_error": "ENOSPC", "free": 0, "leftovers": {"db.tmp.1": 99 * MB}}, False, ""),
+        ({"write_error": "ENOSPC"}, True, "disk_full"),
+        ({"write_error": "EDQUOT", "free": None}, True, "disk_full"),
+        ({"write_error": "EACCES"}, True, "writes_unverified"),
+        ({"write_error": "EPERM", "free": 0}, True, "disk_full"),
     ],
 )
 def test_findings(disk, running, code):
@@ -64,13 +76,78 @@ def test_only_stopping_a_member_with_a_full_disk_is_refused(kind, stopped, free,
     assert [one.code for one in check_plan_scope(run.context())] == codes
 
 
-@pytest.mark.parametrize("code", ["disk_full", "disk_read_only"])
+@pytest.mark.parametrize("code", ["disk_full", "disk_read_only", "disk_error"])
 def test_each_disk_problem_needs_its_own_consent(code):
     run = Run(accept=all_codes_but(code))
-    run.plan["restart"] = ["n1", "n2"]
+    run.plan["restart"] = ["n1", "n2", "n3"]
+    run.observed("h3")["disks"] = [BROKEN]
     run.observed("h1")["disks"] = [{**DISK, "free": 0}]
     run.observed("h2")["disks"] = [{**DISK, "read_only": True}]
     assert [refusal.code for refusal in check_plan_scope(run.context())] == [code]
+
+
+def scope_codes(run):
+    return [refusal.code for refusal in check_plan_scope(run.context())]
+
+
+@pytest.mark.parametrize("action", ["wipe", "restore"])
+@pytest.mark.parametrize(("disk", "codes"), [(BROKEN, ["disk_error"]), ({**DISK, "free": 0}, [])])
+def test_new_data_needs_a_disk_that_works_but_may_be_full(action, disk, codes):
+    run = Run()
+    run.moves(move(action, 2))
+    run.host("h2")["running"] = False
+    run.observed("h2")["disks"] = [disk]
+    assert scope_codes(run) == codes
+
+
+@pytest.mark.parametrize(("is_running", "codes"), [(True, ["disk_error"]), (False, [])])
+def test_a_start_is_refused_only_if_it_may_restart_the_member(is_running, codes):
+    run = Run()
+    run.plan["start"] = ["n2"]
+    run.host("h2")["running"] = is_running
+    run.observed("h2")["disks"] = [BROKEN]
+    assert scope_codes(run) == codes
+
+
+@pytest.mark.parametrize("is_limited", [False, True])
+@pytest.mark.parametrize(
+    ("members", "accept", "codes"),
+    [
+        ([member(1), member(2), member(3)], [], ["disk_error"]),
+        ([member(1), member(2), member(3)], ["disk_error"], []),
+        ([member(1), member(2), member(3), member(4)], [], ["disk_error"]),
+        ([member(1), member(2), member(3), member(4), member(5)], [], []),
+        ([member(1), member(2), member(3), member(4), member(5, healthy=False)], [], ["disk_error"]),
+        ([member(1), member(2, is_learner=True), member(3), member(4)], [], []),
+        # The quorum checks have already counted it out.
+        ([member(1), member(2, healthy=False), member(3)], [], []),
+    ],
+)
+def test_no_member_stops_while_the_quorum_would_need_a_failed_disk(is_limited, members, accept, codes):
+    run = Run(accept=accept)
+    run.plan.update(restart=["n1"], members=members)
+    run.observed("h2")["disks"] = [BROKEN]
+    if is_limited:
+        run.limit("h1")
+    assert scope_codes(run) == codes
+
+
+@pytest.mark.parametrize(("removed", "codes"), [(1, ["disk_error"]), (2, [])])
+def test_only_the_member_with_the_failed_disk_can_be_removed(removed, codes):
+    run = Run()
+    run.moves(move("remove", removed))
+    run.observed("h2")["disks"] = [BROKEN]
+    assert scope_codes(run) == codes
+
+
+@pytest.mark.parametrize(
+    ("state", "disk", "codes"), [("unreadable", BROKEN, ["disk_error"]), ("unreadable", DISK, []), ("data", BROKEN, [])]
+)
+def test_data_on_a_failed_disk_is_not_taken_for_stale_data(state, disk, codes):
+    run = Run()
+    run.host("h2")["data_dir"]["state"] = state
+    run.observed("h2")["disks"] = [disk]
+    assert [refusal.code for refusal in cluster_preflight(run.context())] == codes
 
 
 @pytest.mark.parametrize(

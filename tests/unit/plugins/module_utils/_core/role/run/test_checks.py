@@ -268,3 +268,9 @@ def test_check_reports_units_that_a_run_has_left_stopped():
     run.observed("h2")["service"].update(dependents=["app.service"], dependents_recorded=True)
     run.observed("h3")["service"].update(dependents=["running.service"])
     assert ["app.service" in one.message for one in host_prerequisites.dependent_findings(run.context())] == [True]
+
+
+def test_monitoring_needs_a_tcp_url_of_each_member():
+    run = Run("monitor", monitoring_dir="/m")
+    run.of["h2"]["options"]["client_urls"] = []
+    assert_names(check(cluster_checks.check_monitoring_targets, run), "n2", "invalid_variable")
