@@ -1338,6 +1338,10 @@ releases:
       - '**After a return to a VM snapshot, a restore from the WAL archive could take
         the abandoned history.** It now takes the continued one, or is refused with
         ``wal_incomplete``.'
+      - '**After an ext4 error, a health check could pass, and a restart could stop
+        the member for good.** Disks are now tested with a write. A run that would
+        stop such a member, or leave the quorum to it, is refused with ``disk_read_only``
+        or ``disk_error``. So is ``etcd_restart`` of that member.'
       - '**On etcd 3.4, the WAL archive of 0.6.0 uploaded new passwords in clear text**
         unless it had recipients. Change those passwords, after ``deploy`` has updated
         the timers. On another tool''s cluster, ``backup`` updates them.'
@@ -1360,6 +1364,8 @@ releases:
         again, on etcd 3.4.34, 3.5.16 and later (https://github.com/etcd-io/etcd/issues/22376).
         They now compact at an earlier revision or not at all. The compaction that
         a refused key restore suggests is also at a safe revision.
+      - etcd_cluster role - ``monitor`` failed with a Python error for a member without
+        a TCP URL.
       - etcd_cluster role - ``status`` and ``check`` no longer call a WAL archive
         restorable if ``restore`` would refuse it with the same inventory, as after
         a downgrade or on k3s. They name an archive that is restorable, or else the
@@ -1377,6 +1383,8 @@ releases:
         node port, volume, Pod CIDR, device or resource name of a newer one. That
         is now refused with the new code ``allocation_conflict``, which ``etcd_cluster_accept``
         can override.
+      - etcd_cluster role - before ansible-core 2.17, the role failed on all hosts
+        if it ran in the ``always`` section of a block that had failed on one host.
       - etcd_cluster role - if the WAL archive had two histories, as after a return
         to a VM snapshot, a restore could take the abandoned one. It now takes the
         one that the cluster has continued and names the other, or is refused with
@@ -1393,10 +1401,20 @@ releases:
         below another key prefix, such as OpenShift's ``/openshift.io/``.
       - etcd_cluster role - the deletion of a top-level prefix was grouped with an
         earlier series of deletions within it.
+      - etcd_cluster role - the next step of a refused plan could be the command that
+        was refused.
       - etcd_cluster role - the summary of ``maintain`` said that no member was changed
         after it had freed space or disarmed an alarm. It now lists the compacted
         revision, the space freed on each member and the disarmed alarms. In check
         mode, it lists the planned work.
+      - etcd_cluster role, etcd_host_info - a unit in a restart loop counted as running
+        whenever it had a main process.
+      - etcd_cluster role, etcd_restart - a disk that rejects writes although it is
+        mounted read-write went unnoticed, so a restart could stop its member for
+        good. Disks are now tested with a write. The new code ``disk_error`` covers
+        failures other than a read-only file system.
+      - test bed - ``molecule destroy`` left the hosts if the driver's options had
+        become invalid, and ``--workers`` ended with an undefined variable.
       minor_changes:
       - etcd_alarm - return ``compacted_revision``.
       - etcd_backup - add the options ``replay_with``, ``until``, ``max_age``, ``output``
@@ -1421,8 +1439,16 @@ releases:
       - etcd_cluster role - each increment of the WAL archive records a checkpoint
         of the member's database. The plan and the summary of ``restore`` and ``restore_keys``
         say up to which entry a replay is verified.
+      - etcd_cluster role - report a member that serves clients only on a Unix socket
+        as ``unix_socket_only``, with the listener to add.
       - etcd_cluster role - the WAL archive takes a new backup when etcd's version
         changes, because another version may accept or reject other requests.
+      - etcd_cluster role - warn once on an ansible-core that is newer than the tested
+        versions.
+      - etcd_host_info - add ``disks[].write_error``, the result of a test write.
+      - test bed - the platforms of the Molecule driver and the hosts of a ``Cluster``
+        (``names``) can have any name, and pre-releases of etcd can be fetched and
+        selected. The scenarios ``default`` and ``dead_member`` run on Podman.
       release_summary: A point-in-time restore compares its result with the original
         cluster, and never resolves a forked archive by chance. No compaction that
         the collection requests loses a key. Before you upgrade, read ``docs/reference/upgrade-notes.md``.
@@ -1436,6 +1462,7 @@ releases:
     - 0.7.0-porting.yml
     - 0.7.0.yml
     - archive-status.yml
+    - failing-hosts.yml
     - key-history.yml
     - safe-compaction.yml
     - total-loss.yml

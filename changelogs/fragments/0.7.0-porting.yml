@@ -14,6 +14,9 @@ breaking_changes:
     That is now refused with ``later_writes_exist``. Set ``etcd_cluster_restore_from`` to the whole download.'
   - '**Restored Kubernetes objects could share a cluster IP, a node port or a volume with newer ones.**
     Check the Services and claims of earlier key restores. That is now refused with ``allocation_conflict``.'
+  - '**After an ext4 error, a health check could pass, and a restart could stop the member for good.**
+    Disks are now tested with a write. A run that would stop such a member, or leave the quorum to it,
+    is refused with ``disk_read_only`` or ``disk_error``. So is ``etcd_restart`` of that member.'
   - '``restore_keys`` without any variable saves a snapshot on the controller and succeeds. It used to
     list the backups and fail. With a backup whose history has deletions, an unusable WAL is a warning.'
   - A run that installs the backup timer is refused with ``offsite_unusable`` if a host lacks the off-site
