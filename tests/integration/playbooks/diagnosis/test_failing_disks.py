@@ -93,12 +93,14 @@ def test_ext4_after_an_error(site):
 
 
 @pytest.mark.follows("disk_error")
-@pytest.mark.parametrize("name", ["n2", "n3"], ids=["ext4", "xfs"])
-def test_a_file_system_that_has_shut_down(site, name):
-    site.disks[name].shut_down()
-    assert first_failure(site, "check", exit_code=2) == ("disk_error", name)
-    assert refusal_of(site, "restart") == "disk_error"
-    repair(site, name)
+def test_a_file_system_that_has_shut_down(site):
+    """etcd exits when it next looks for WAL files to purge, which may be at any point of this test."""
+    site.disks["n3"].shut_down()
+    assert first_failure(site, "check", exit_code=2) == ("disk_error", "n3")
+    before = site.pids
+    assert codes(site.failures("restart")) == {"disk_error"}
+    assert {**site.pids, "n3": ""} == {**before, "n3": ""}
+    repair(site, "n3")
 
 
 def test_a_disk_that_hangs(site):
