@@ -34,6 +34,12 @@ class Driver(Delegated):
         script = Path(self._config.scenario.ephemeral_directory, LOGIN_SCRIPT)
         return f"sh {shlex.quote(str(script))} {{instance}}"
 
+    def login_options(self, instance_name: str) -> dict[str, str]:
+        if "login_cmd_template" in self.options:
+            return super().login_options(instance_name)
+        # Older versions of Molecule would fail on a file that this driver does not write.
+        return {"instance": shlex.quote(instance_name)}
+
     def ansible_connection_options(self, instance_name: str) -> dict[str, str]:
         """Also ends a run in which Molecule skips `create` and `destroy`. It calls this for every other step."""
         has_workers = self._config.command_args.get("workers", 1) > 1
