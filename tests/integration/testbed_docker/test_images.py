@@ -89,7 +89,7 @@ def test_an_unchanged_image_is_not_made_again(told):
     build.build(engine, recipe.KINDS, told.append)
     assert engine.bases == []
     assert all(line.endswith("unchanged") for line in told)
-    assert engine.aliases == {recipe.PLAIN: Image("plain").name}
+    assert engine.aliases == {recipe.QUALIFIED_PLAIN: Image("plain").name}
 
 
 def test_where_a_registry_answers_the_official_image_is_the_base(told):
