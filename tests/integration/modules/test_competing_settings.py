@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery.host_files import HostFiles
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery.processes import etcd_processes
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.proc import command_line
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.member.restart import running_member
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.member.restart import running_directories
 
 from etcd_testbed import Cluster, releases, waiting
 from tests.integration.modules.driver import run_main
@@ -123,7 +123,7 @@ def test_all_readers_find_the_directories_that_etcd_uses(host, tmp_path, name):
         wait_for_data(process, data_dir, wal_dir)
         settings = discovered(process.pid, tmp_path)
         past = inspected(process.pid, data_dir=data_dir, settings_file=str(settings_file), replaced_settings=settings)
-        member_id = running_member(systemd_with(process.pid), "etcd")
+        member_id = inspect_data_dir(*running_directories(systemd_with(process.pid), "etcd")).member_id
 
     assert list(tmp_path.glob("loser*")) == []
     assert (settings["data-dir"], settings.get("wal-dir", f"{data_dir}/member/wal")) == (data_dir, wal_dir)
