@@ -41,7 +41,7 @@ class Driver(Delegated):
         return {"instance": shlex.quote(instance_name)}
 
     def ansible_connection_options(self, instance_name: str) -> dict[str, str]:
-        """Also ends a run in which Molecule skips `create` and `destroy`. It calls this for every other step."""
+        """Returns the default options. Every step calls this, so it also ends a run without `create` and `destroy`."""
         has_workers = self._config.command_args.get("workers", 1) > 1
         if has_workers and not self._config.shared_state:
             sysexit_with_message(
