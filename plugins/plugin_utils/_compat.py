@@ -130,7 +130,7 @@ def overlooked_failures(task: t.Any, host_name: str) -> list[str]:
     iterator = _play_iterator()
     if iterator is None:
         return []
-    role = task._role.get_name()
+    role = _role_name(task)
     # The task itself may be in a `rescue` or `always` section of the role.
     own_failures = _count_failed_blocks(iterator.get_state_for_host(host_name), role)
     overlooked = []
@@ -152,6 +152,11 @@ def _play_iterator() -> t.Any:
     return None
 
 
+def _role_name(task_or_block: t.Any) -> str:
+    """Returns the name of the role that a task or block belongs to, or "" if it is in the play itself."""
+    return str(task_or_block._role.get_name()) if task_or_block._role else ""
+
+
 def _count_failed_blocks(state: t.Any, role: str, is_in_role: bool = False) -> int:
     """Returns how many of the nested blocks in a host's iterator state have failed within the role.
 
@@ -160,8 +165,7 @@ def _count_failed_blocks(state: t.Any, role: str, is_in_role: bool = False) -> i
     if state is None:
         return 0
     with contextlib.suppress(IndexError):
-        owner = state.get_current_block()._role
-        is_in_role = is_in_role or bool(owner and owner.get_name() == role)
+        is_in_role = is_in_role or _role_name(state.get_current_block()) == role
     children = (state.tasks_child_state, state.rescue_child_state, state.always_child_state)
     has_failed = is_in_role and bool(state.fail_state)
     return has_failed + sum(_count_failed_blocks(child, role, is_in_role) for child in children)
