@@ -52,7 +52,7 @@ def no_critical_bug(cluster: Cluster, step: Step, release: str) -> Refusal | Non
     return Refusal(
         codes.VERSION_BUG,
         f"cannot {step}: on etcd {release} {'; '.join(bugs)}",
-        "Install the etcd version that the other members run on its host first.",
+        "On the new host, install the version that the other members run.",
     )
 
 

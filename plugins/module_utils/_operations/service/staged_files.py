@@ -124,7 +124,7 @@ class Change:
 
     def _keep_previous(self, paths: t.Sequence[str], directories: t.Iterable[str]) -> None:
         """Keeps what a rollback needs: a hard link to each live file, and the owner and mode of each directory."""
-        # After an activation that was never verified, the files from before that one remain the previous files.
+        # After an unverified activation, keep its rollback files.
         for path in sorted({*paths} - {*self.previous.replaced, *self.previous.created}):
             remove(previous_path(path))
             if os.path.lexists(path):
