@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module import release
 from ansible_collections.quorum.etcd.plugins.module_utils._module.scheduled_jobs import main as run_job
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import store as archive_store
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age, backups
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import accounts, cleanup, selinux
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import accounts, atomic, cleanup, selinux
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.host_files import Access, File, Rename
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import restore, writer
@@ -145,6 +145,12 @@ def test_renamed_file_that_another_program_has_written(disk):
         write_tree(disk.root, {"upload/etcd": b"new"})
         renames = [{"source": disk.root / "upload/etcd", "path": disk.root / "bin/etcd"}]
         assert run_task("etcd_host_files", renames=renames).changed
+
+
+def test_file_that_is_renamed_out_of_its_directory(disk):
+    write_tree(disk.root, {"new/ca.key": b"key"})
+    with disk.loses_nothing():
+        atomic.rename(str(disk.root / "new/ca.key"), str(disk.root / "ca.key"))
 
 
 def test_selinux_labels(disk, tmp_path, monkeypatch):

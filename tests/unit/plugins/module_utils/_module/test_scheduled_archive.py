@@ -50,6 +50,14 @@ def test_each_run_uploads_the_new_writes(host):
     assert {path.stat().st_mode & 0o777 for path in host.backups.glob("*.increment")} == {0o600}
 
 
+def test_archive_is_complete_only_until_the_commit_was_requested(host, monkeypatch):
+    """A write that is acknowledged during the run may be missing from the increment."""
+    query_commit = host._commit
+    monkeypatch.setattr(host, "_commit", lambda pool: query_commit(pool)._replace(asked_at=host.now - 5))
+
+    assert host.save("d")["uploaded_until"] == host.now - 5
+
+
 def test_idle_cluster_uploads_nothing_and_is_complete(host):
     assert host.save("", "..", ".")["uploaded_until"] == host.now
     assert uploads(host) == ["db"]

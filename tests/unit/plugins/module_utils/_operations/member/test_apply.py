@@ -585,6 +585,14 @@ def test_propagation_timeout_warns_about_the_lagging_member():
     assert (cluster.voters, cluster.learners) == ([1, 2, 3], [4])
 
 
+def test_removal_waits_for_a_member_that_still_lists_the_removed_one():
+    cluster = ScriptedCluster(3)
+    cluster.behind[2] = tuple(cluster.members.values())
+    warnings = apply(cluster, cluster.pool(), REMOVE).warnings
+    assert any("not propagated to m2" in str(warning) for warning in warnings)
+    assert cluster.voters == [1, 2]
+
+
 def test_unresponsive_cluster_fails_the_run_and_reports_completed_steps():
     cluster = ScriptedCluster(3)
     cluster.script("move", lambda: cluster.clock.on_sleep.append(lambda: None))
