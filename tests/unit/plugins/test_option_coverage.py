@@ -69,7 +69,10 @@ def test_every_option_has_a_test_or_a_reason(module):
     shared = set(CONNECTION) if options.issuperset(CONNECTION) else set()
 
     missing = options - shared - tested - explained
-    assert not missing, f"Test these options in test_{module}.py, or add the module to CHANGE_NO_DATA."
+    assert not missing, (
+        f"In test_{module}.py, mark a test of each option with @pytest.mark.option(NAME), "
+        "or give the reason why it has none in UNTESTED_OPTIONS."
+    )
     assert not (tested | explained) - options, "The module has no such options."
     assert not tested & explained, "These options have a test, and need no reason."
 
