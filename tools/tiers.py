@@ -107,7 +107,7 @@ def _starts_with(steps: Sequence[Step], first: list[Step]) -> bool:
 
 _COLLECTION_ONLY = _prefixed("--ignore=tests/unit/", TOOLING_AND_DOCS)
 # The rest of tools/tests runs only in `make test-all`.
-_UNIT_TESTS = "UNIT_TESTS=tests/unit tools/tests/test_lock.py tools/tests/test_tiers.py"
+_UNIT_TESTS = "UNIT_TESTS=tests/unit tools/tests/test_lock.py tools/tests/test_mutation.py tools/tests/test_tiers.py"
 
 # Coverage is measured without the property tests, so that it does not depend on their examples.
 TIERS = {
