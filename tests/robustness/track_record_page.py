@@ -16,12 +16,12 @@ ISSUES = "https://github.com/etcd-io/etcd/issues"
 def sections() -> dict[str, str]:
     return {
         "bugs": table(
-            ("Bug", "Versions", "Workaround", "Reproduction"),
-            ((_title(bug), _spans(bug.affected), bug.advice, _reproduction(bug)) for bug in bugs().values()),
+            ("Bug", "Versions", "Workaround"),
+            ((_title(bug), _spans(bug.affected), bug.advice) for bug in bugs().values()),
         ),
         "other-bugs": table(
-            ("Bug", "Versions", "Status"),
-            ((_title(bug), _spans(bug.affected) or "unknown", bug.reason) for bug in not_replayed()),
+            ("Bug", "Versions"),
+            ((_title(bug), _spans(bug.affected) or "unknown") for bug in not_replayed()),
         ),
     }
 
@@ -29,10 +29,6 @@ def sections() -> dict[str, str]:
 def _title(bug: Bug | NotReplayed) -> str:
     links = ", ".join(f"[etcd#{issue}]({ISSUES}/{issue})" for issue in bug.issues)
     return f"{bug.title} ({links})" if links else bug.title
-
-
-def _reproduction(bug: Bug) -> str:
-    return f"`{bug.name}`" + (" (race)" if bug.is_race else "")
 
 
 def _spans(affected: tuple[str, ...]) -> str:

@@ -45,7 +45,6 @@ day, and no later change, even within the same version. Other patch releases of 
   are not included.
 - The scenarios test the modules and the role in containers.
 - Tests that need other versions, such as an upgrade from 3.4, do not run.
-- After a correction, only the failed tests and scenarios may have run again.
 """
 
 
