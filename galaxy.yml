@@ -43,6 +43,7 @@ build_ignore:
   - build
   - extensions/molecule
   - changelogs/.plugin-cache.yaml
+  - changelogs/fragments
   - molecule
   - pyproject.toml
   # All but tests/config.yml and tests/sanity.

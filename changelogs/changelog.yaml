@@ -36,8 +36,6 @@ releases:
         etcd bugs and translation of renamed flags.
       release_summary: The first release. If you used an earlier checkout, read ``docs/reference/upgrade-notes.md``
         first.
-    fragments:
-    - 0.1.0.yml
     modules:
     - description: Safely disarm the alarms of an etcd cluster
       name: etcd_alarm
@@ -358,18 +356,6 @@ releases:
       release_summary: Operates the clusters of other tools, manages clients, and
         adds timers and alerts. If you used an earlier version, read ``docs/reference/upgrade-notes.md``
         before you install it.
-    fragments:
-    - 0.2.0-porting.yml
-    - 0.2.0.yml
-    - client-verification.yml
-    - everyday-jobs.yml
-    - existing-hosts.yml
-    - internal-plugins.yml
-    - lost-data.yml
-    - member-identity.yml
-    - member-network.yml
-    - next-steps.yml
-    - role-steps.yml
     modules:
     - description: 'Internal: Install the files of an etcd client and reload it'
       name: client_files
@@ -666,18 +652,6 @@ releases:
         timers and copies of the root password on the host that leaves.
       - etcd_cluster role - an older copy of the CA directory no longer makes the
         members trust a retired CA (``ca_stale``).
-    fragments:
-    - 0.3.0-porting.yml
-    - 0.3.0.yml
-    - diagnosis.yml
-    - disaster-recovery.yml
-    - discarded-data.yml
-    - identification.yml
-    - idle-joins.yml
-    - instance-selection.yml
-    - life-cycles.yml
-    - side-effects.yml
-    - step-scopes.yml
     modules:
     - description: List the alarms of an etcd cluster
       name: etcd_alarm_info
@@ -825,19 +799,6 @@ releases:
         and run ``ansible-playbook -i inventory.yml quorum.etcd.rotate_certificates
         -e etcd_cluster_rotate_ca=true``. If you have clients that are not in ``etcd_cluster_clients``,
         follow "Other clients" in the TLS guide instead.
-    fragments:
-    - 0.4.0-porting.yml
-    - 0.4.0.yml
-    - backups.yml
-    - current-etcd.yml
-    - diagnosis-evidence.yml
-    - molecule-scenarios.yml
-    - peer-connections.yml
-    - role-codes.yml
-    - role-speed.yml
-    - unloaded-variables.yml
-    - usability.yml
-    - verbose-output.yml
     release_date: '2026-12-31'
   0.5.0:
     changes:
@@ -1093,22 +1054,6 @@ releases:
         '*.db'``. Encrypted files are named ``*.db.age`` and begin with ``age-encryption.org/v1``.
         Delete the plain ones, and rotate the secrets stored in etcd if others could
         read them.
-    fragments:
-    - 0.5.0-porting.yml
-    - 0.5.0.yml
-    - advisories.yml
-    - age-keys.yml
-    - bare-molecule.yml
-    - closed-connections.yml
-    - earlier-runs.yml
-    - member-preview.yml
-    - own-plays.yml
-    - protections.yml
-    - remedies.yml
-    - replay-results.yml
-    - restore-keys.yml
-    - slow-disk-and-settings.yml
-    - true-health.yml
     release_date: '2027-01-01'
   0.6.0:
     changes:
@@ -1307,22 +1252,6 @@ releases:
         as done survives a power loss. The published plays of ``etcd_member`` verify
         their goal, and the main Molecule scenarios use the playbooks of the Docker
         driver. Before you upgrade, read ``docs/reference/upgrade-notes.md``.
-    fragments:
-    - 0.6.0-porting.yml
-    - 0.6.0.yml
-    - competing-settings.yml
-    - consent.yml
-    - fitting-output.yml
-    - member-plays.yml
-    - older-ansible.yml
-    - ordinary-molecule.yml
-    - power-loss.yml
-    - readable-plugins.yml
-    - removed-member-log.yml
-    - restore-keys-playbook.yml
-    - stale-copies.yml
-    - transfers.yml
-    - wal-archive.yml
     release_date: '2027-01-03'
   0.7.0:
     changes:
@@ -1413,6 +1342,8 @@ releases:
         mounted read-write went unnoticed, so a restart could stop its member for
         good. Disks are now tested with a write. The new code ``disk_error`` covers
         failures other than a read-only file system.
+      - packaging - the README of the installed collection linked to paths that only
+        a checkout has.
       - test bed - ``molecule destroy`` left the hosts if the driver's options had
         become invalid, and ``--workers`` ended with an undefined variable.
       minor_changes:
@@ -1450,8 +1381,11 @@ releases:
         (``names``) can have any name, and pre-releases of etcd can be fetched and
         selected. The scenarios ``default`` and ``dead_member`` run on Podman.
       release_summary: A point-in-time restore compares its result with the original
-        cluster, and never resolves a forked archive by chance. No compaction that
-        the collection requests loses a key. Before you upgrade, read ``docs/reference/upgrade-notes.md``.
+        cluster, and never resolves a forked archive by chance. After a total loss,
+        one command restores a downloaded bucket. ``restore_keys`` undoes a deletion
+        without a backup, and refuses conflicts. No compaction that the collection
+        requests loses a key, and disks are tested with a write. Before you upgrade,
+        read ``docs/reference/upgrade-notes.md``.
       security_fixes:
       - etcd_cluster role - on etcd 3.4, the WAL archive uploaded new passwords in
         clear text unless ``etcd_cluster_backup_recipients`` was set. It now takes
@@ -1459,10 +1393,10 @@ releases:
         the passwords that were set since the archive's first backup, and delete the
         unencrypted increments off-site and on the hosts. See ``SECURITY.md``.
     fragments:
-    - 0.7.0-porting.yml
     - 0.7.0.yml
     - archive-status.yml
     - failing-hosts.yml
+    - installed-readme.yml
     - key-history.yml
     - safe-compaction.yml
     - total-loss.yml

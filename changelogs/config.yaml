@@ -5,6 +5,7 @@ changelog_filename_version_depth: 0
 changes_file: changelog.yaml
 changes_format: combined
 ignore_other_fragment_extensions: true
+# tools/changelog.py deletes them at a release.
 keep_fragments: true
 mention_ancestor: true
 new_plugins_after_name: removed_features

@@ -31,7 +31,7 @@ ARTIFACTS = Path("build") / "release"
 TESTBED = Path("tests") / "testbed"
 VERSIONS = {Path("galaxy.yml"): "version: {}", TESTBED / "pyproject.toml": 'version = "{}"'}
 """The format of the version line in each file."""
-CHANGELOG = ("python", "-m", "tools.changelog")
+CHANGELOG = ("python", "-m", "tools.changelog", "--final")
 BUNDLED = sysconfig.get_path("purelib")
 BUILD_WHEEL = "import sys; from flit_core import buildapi; buildapi.build_wheel(sys.argv[1])"
 """Calls the build backend directly, which avoids pip's download of an isolated build environment."""

@@ -8,15 +8,13 @@ from __future__ import annotations
 from tests.robustness import track_record_page
 from tools.drill import picture
 
-from . import example_versions, moves_page, porting_fragments, quorum_pictures, release_page, role_page
+from . import example_versions, moves_page, quorum_pictures, release_page, role_page
 from .sections import DOCS, render
 
 
 def main() -> None:
     for generator in (moves_page, release_page, role_page, track_record_page):
         generator.PAGE.write_text(render(generator.PAGE, generator.sections()), encoding="utf-8")
-    for path, text in porting_fragments.files().items():
-        path.write_text(text, encoding="utf-8")
     for path, text in example_versions.files().items():
         path.write_text(text, encoding="utf-8")
     for name, frames in quorum_pictures.pictures().items():

@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - packaging - the README of the installed collection linked to paths that only a checkout has.
