@@ -78,6 +78,10 @@ properties: environment ## Run only the property-based tests [SEED=7 or SEED=ran
 interface: environment ## Add new public names to the interface snapshot
 	@PYTHONPATH=.cache/collections .venv/bin/python -m tools.interface
 
+.PHONY: generate
+generate: interface ## Update the interface snapshot and the generated parts of the documentation
+	@PYTHONPATH=.cache/collections .venv/bin/python -m tools.docs
+
 .PHONY: images
 images: environment ## Build the test container images, if Docker is available
 	@.venv/bin/python -m etcd_testbed.images build --if-engine
@@ -167,7 +171,7 @@ format: environment ## Format the Python code and sort its imports
 	@.venv/bin/ruff format .
 
 .PHONY: changelog
-changelog: environment ## Generate CHANGELOG.md and CHANGELOG.rst
+changelog: environment ## Generate the changelog from the fragments so far; `make release` does this, contributors do not
 	@.venv/bin/python -m tools.changelog
 
 .PHONY: release

@@ -37,7 +37,7 @@ def test_nothing_is_removed_or_changed(current):
 def test_additions_are_recorded(current):
     recorded = snapshot.load()
     added = [name for name, entry in snapshot.extended(recorded, current).items() if recorded.get(name) != entry]
-    assert not added, "Run `make interface` and commit the snapshot."
+    assert not added, "Run `make generate` and commit the snapshot."
 
 
 def test_each_changed_default_differs_from_the_snapshot_and_has_a_reason():

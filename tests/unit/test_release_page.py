@@ -18,7 +18,7 @@ BEGIN, END = "<!-- BEGIN GENERATED a -->", "<!-- END GENERATED a -->"
 @pytest.mark.parametrize("generator", [moves_page, release_page, track_record_page])
 def test_generated_sections_are_current(generator):
     expected = render(generator.PAGE, generator.sections())
-    assert generator.PAGE.read_text(encoding="utf-8") == expected, "PYTHONPATH=.cache/collections python -m tools.docs"
+    assert generator.PAGE.read_text(encoding="utf-8") == expected, "run `make generate`"
 
 
 def test_only_the_marked_section_is_replaced(tmp_path):

@@ -36,7 +36,7 @@ def test_the_specification_has_exactly_the_declared_variables():
 
 def test_the_readme_is_current():
     expected = render(role_page.PAGE, role_page.sections())
-    assert role_page.PAGE.read_text(encoding="utf-8") == expected, "PYTHONPATH=.cache/collections python -m tools.docs"
+    assert role_page.PAGE.read_text(encoding="utf-8") == expected, "run `make generate`"
     assert "{{" not in expected, "Describe the default in tools/docs/role_page.py."
 
 

@@ -34,7 +34,7 @@ def test_examples_name_the_recommended_releases():
     expected = example_versions.files()
     assert ROOT / "docs/tutorial.md" in expected
     outdated = [path for path, text in expected.items() if path.read_text(encoding="utf-8") != text]
-    assert outdated == [], "PYTHONPATH=.cache/collections python -m tools.docs"
+    assert outdated == [], "run `make generate`"
 
 
 @pytest.mark.parametrize("text", ["etcd_cluster_version: {}", "such as V({}).", "`v{0}/etcd-v{0}-linux-amd64.tar.gz`"])
