@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`make changelog`: generates the changelog's entry for the version in galaxy.yml, from the fragments and upgrade notes.
+"""`make changelog`: generates the entry for the version in galaxy.yml, from the fragments and the upgrade notes.
 
 An entry in changelogs/changelog.yaml is a draft while it lists its fragments, and each run replaces it. `--final`, or a
 newer version in galaxy.yml, deletes those fragments, and the entry never changes again.
