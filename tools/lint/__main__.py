@@ -15,11 +15,10 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from pathlib import Path
 
-from . import package, sanity, site
-from .gate import COLLECTION, GateFailed, GateResult, kill_all, run
+from . import ansible_lint, package, sanity, site
+from .gate import COLLECTION, GateFailed, GateResult, GateSkipped, kill_all, run
 
 POLL_INTERVAL = 0.5
-ANSIBLE_LINT = ("ansible-lint", "--offline", "--strict", "--nocolor", "-q")
 
 
 def command(*argv: str | Path) -> Callable[[Path], None]:
@@ -35,9 +34,8 @@ def command(*argv: str | Path) -> Callable[[Path], None]:
 GATES: dict[str, Callable[[Path], None]] = {
     "sanity": sanity.check,
     "sanity-ends": sanity.check_the_oldest_and_the_newest,
-    "ansible-lint": command(*ANSIBLE_LINT),
-    # Most of the time goes into the syntax check of the test playbooks.
-    "ansible-lint-shipped": command(*ANSIBLE_LINT, "--exclude", "molecule", "tests", "tools"),
+    "ansible-lint": ansible_lint.check_all,
+    "ansible-lint-shipped": ansible_lint.check_shipped,
     "types": command("mypy", COLLECTION / "plugins", "extensions/eda/plugins", "tests/testbed/etcd_testbed", "tools"),
     "documentation": command(
         *("antsibull-docs", "lint-collection-docs", "--plugin-docs", "--skip-rstcheck", "--check-extra-docs-refs"),
@@ -71,6 +69,8 @@ def run_gate(name: str) -> GateResult:
     with tempfile.TemporaryDirectory(prefix=f"quorum-etcd-{name}-") as scratch:
         try:
             GATES[name](Path(scratch))
+        except GateSkipped as reason:
+            return GateResult(name, "", time.monotonic() - started, skip_reason=str(reason))
         except GateFailed as failure:
             report = str(failure)
         except Exception:  # noqa: BLE001 - a crash fails this gate, but must not stop the others
@@ -91,20 +91,22 @@ def main(chosen: list[str]) -> int:
 
 def run_gates(chosen: list[str]) -> int:
     """Runs the gates, prints each status, then the output of those that failed."""
-    failed = []
+    results = []
     with ThreadPoolExecutor(max_workers=os.cpu_count()) as workers:
         try:
             for result in _as_completed([workers.submit(run_gate, name) for name in chosen]):
-                print(f"{'ok    ' if result.passed else 'FAILED'} {result.gate:20} {result.seconds:5.1f} s", flush=True)
-                if not result.passed:
-                    failed.append(result)
+                print(result.status_line, flush=True)
+                results.append(result)
         except KeyboardInterrupt:
             workers.shutdown(wait=False, cancel_futures=True)
             kill_all()
             raise
+    failed = [result for result in results if result.report]
+    skipped = sum(1 for result in results if result.skip_reason)
     for result in failed:
         print(f"\n--- {result.gate} ---\n{result.report}")
-    print(f"\n{len(chosen) - len(failed)} passed, {len(failed)} failed")
+    summary = f"{len(results) - len(failed) - skipped} passed, {len(failed)} failed"
+    print(f"\n{summary}, {skipped} skipped" if skipped else f"\n{summary}")
     return 1 if failed else 0
 
 

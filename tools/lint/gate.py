@@ -25,17 +25,24 @@ class GateFailed(Exception):
     """A gate failed. The message is the report to print."""
 
 
+class GateSkipped(Exception):
+    """A gate did not need to run. The message is the reason."""
+
+
 @dataclass(frozen=True)
 class GateResult:
-    """The result of one gate. `report` is empty if it passed."""
+    """The result of one gate. `report` is empty unless it failed, and `skip_reason` unless it was skipped."""
 
     gate: str
     report: str
     seconds: float
+    skip_reason: str = ""
 
     @property
-    def passed(self) -> bool:
-        return not self.report
+    def status_line(self) -> str:
+        if self.skip_reason:
+            return f"skipped {self.gate}: {self.skip_reason}"
+        return f"{'FAILED' if self.report else 'ok':6} {self.gate:20} {self.seconds:5.1f} s"
 
 
 def run(

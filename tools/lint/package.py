@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import tarfile
 from pathlib import Path
 
@@ -30,6 +31,8 @@ BUILT = {"FILES.json", "MANIFEST.json"}
 FOUND_BY_PATH = {"extensions/eda/plugins/event_source/etcd_cluster.py"}
 """Files that only ansible-rulebook reads, so no other check would notice their absence."""
 TESTS = {"tests/config.yml", "tests/sanity"}
+LINKED_PATH = re.compile(r"\]\(([\w./-]+)[)# ]")
+"""The path of a relative Markdown link, without its anchor or title."""
 
 
 def build(destination: Path) -> Path:
@@ -49,7 +52,7 @@ def require_only_content(artifact: Path) -> None:
         for name in names
         if name.startswith("tests/") and not any(name == kept or name.startswith(f"{kept}/") for kept in TESTS)
     }
-    unexpected |= {name for name in names if "__pycache__" in name}
+    unexpected |= {name for name in names if "__pycache__" in name or name.startswith("changelogs/fragments/")}
     if unexpected:
         raise GateFailed(
             "The artifact contains development files; add them to build_ignore in galaxy.yml:\n  "
@@ -60,14 +63,30 @@ def require_only_content(artifact: Path) -> None:
         raise GateFailed(f"The artifact lacks {', '.join(sorted(missing))}.")
 
 
+def require_working_links(installed: Path) -> None:
+    """Raises GateFailed if a Markdown page of the installed collection links to a path that does not exist."""
+    broken = [
+        f"{page.relative_to(installed)}: {target}"
+        for page in sorted(installed.rglob("*.md"))
+        for target in LINKED_PATH.findall(page.read_text(encoding="utf-8"))
+        if not (page.parent / target).exists()
+    ]
+    if broken:
+        raise GateFailed(
+            "These links lead to paths that the artifact lacks; name a path of the checkout without a link:\n  "
+            + "\n  ".join(broken)
+        )
+
+
 def check(scratch: Path) -> None:
-    """Builds, inspects, installs and verifies the artifact, then lists its modules with ansible-doc."""
+    """Builds, inspects, installs and verifies the artifact, checks its links, and lists its modules."""
     artifact = build(scratch)
     require_only_content(artifact)
     tree = scratch / "installed"
     path = {"ANSIBLE_COLLECTIONS_PATH": str(tree)}
     run(["ansible-galaxy", "collection", "install", "--offline", "--no-deps", "-p", tree, artifact], environment=path)
     run(["ansible-galaxy", "collection", "verify", "--offline", "quorum.etcd", "-p", tree], environment=path)
+    require_working_links(tree / "ansible_collections" / "quorum" / "etcd")
     listed = run(["ansible-doc", "--list", "quorum.etcd"], environment=path)
     if "quorum.etcd.etcd_member" not in listed:
         raise GateFailed(f"ansible-doc does not list the modules of the installed collection:\n{listed}")

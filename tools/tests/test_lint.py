@@ -18,7 +18,7 @@ import pytest
 
 from tools.lint import __main__ as lint
 from tools.lint import package, sanity
-from tools.lint.gate import ROOT, GateFailed, run
+from tools.lint.gate import ROOT, GateFailed, GateSkipped, run
 
 THOROUGH = "".join(f'Running sanity test "{name}"\n' for name in sorted(sanity.ESSENTIAL))
 
@@ -84,7 +84,15 @@ def test_an_artifact_with_the_collection_and_nothing_else_passes(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "stranger", [".venv/bin/python", "tests/unit/test_x.py", "Makefile", "core", "plugins/__pycache__/x.pyc"]
+    "stranger",
+    [
+        ".venv/bin/python",
+        "tests/unit/test_x.py",
+        "Makefile",
+        "core",
+        "plugins/__pycache__/x.pyc",
+        "changelogs/fragments/fix.yml",
+    ],
 )
 def test_artifact_with_development_files_fails(stranger, tmp_path):
     with pytest.raises(GateFailed, match="build_ignore"):
@@ -96,6 +104,17 @@ def test_an_artifact_without_a_part_of_the_collection_fails(part, tmp_path):
     names = [name for name in (*WHOLE, "extensions/awx/set_up.yml") if not name.startswith(part)]
     with pytest.raises(GateFailed, match=f"lacks .*{part}"):
         package.require_only_content(artifact_of(names, tmp_path))
+
+
+@pytest.mark.parametrize("target", ["../molecule/default", "../molecule/README.md#index", '../tools/a.svg "Title"'])
+def test_an_installed_page_may_link_only_to_installed_paths(target, tmp_path):
+    (tmp_path / "docs").mkdir()
+    (tmp_path / "README.md").write_text("[a](docs) [b](docs/page.md#top) [c](#top) [d](https://etcd.io/docs)")
+    (tmp_path / "docs/page.md").write_text("[a](../README.md)")
+    package.require_working_links(tmp_path)
+    (tmp_path / "docs/page.md").write_text(f"[a]({target})")
+    with pytest.raises(GateFailed, match=r"docs/page\.md: \.\./"):
+        package.require_working_links(tmp_path)
 
 
 def test_a_tool_that_fails_shows_what_it_printed():
@@ -164,6 +183,17 @@ def test_one_failed_gate_fails_the_run(monkeypatch, capsys):
     printed = capsys.readouterr().out
     assert "what is wrong" in printed
     assert printed.splitlines()[-1] == "1 passed, 1 failed"
+
+
+def test_a_skipped_gate_is_reported_and_does_not_count_as_passed(monkeypatch, capsys):
+    def unneeded(_scratch):
+        raise GateSkipped("the reason")
+
+    monkeypatch.setattr(lint, "GATES", {"good": lambda _scratch: None, "slow": unneeded})
+    assert lint.main(["good", "slow"]) == 0
+    printed = capsys.readouterr().out
+    assert "the reason" in printed
+    assert printed.splitlines()[-1] == "1 passed, 0 failed, 1 skipped"
 
 
 def test_a_gate_that_crashes_fails_and_the_others_still_run(monkeypatch, capsys):
