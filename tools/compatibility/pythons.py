@@ -144,9 +144,11 @@ def section() -> str:
     record = json.loads(RECORD.read_text())
     versions = sorted({python for statuses in record["pairs"].values() for python in statuses}, key=numbers)
     rows = [["ansible-core", "Python", *(f"host {version}" for version in versions)], ["---"] * (2 + len(versions))]
+    controllers: dict[tuple[str, tuple[str, ...]], list[str]] = {}
     for name, statuses in record["pairs"].items():
-        rows.append(
-            [*name.split("-"), *(CELLS[statuses[version]] if version in statuses else "" for version in versions)]
-        )
+        core, python = name.split("-")
+        cells = tuple(CELLS[statuses[version]] if version in statuses else "" for version in versions)
+        controllers.setdefault((core, cells), []).append(python)
+    rows += [[core, ", ".join(pythons), *cells] for (core, cells), pythons in controllers.items()]
     last_run = f"\nLast run: {record['date']} (collection {record['collection']}). Later changes are not covered.\n"
     return TEXT + "".join(f"| {' | '.join(row)} |\n" for row in rows) + last_run

@@ -18,16 +18,10 @@ RECORD = Path(__file__).with_name("results.json")
 PAGE = DOCS / "reference/compatibility.md"
 PARTS = {"integration": "Integration tests", "molecule": "Molecule scenarios"}
 ORIGINS = """
-## Distributions
+## Distributions and other tools
 
-The role is tested on Debian 11, 12 and 13, on amd64. [Deployment](../guides/deploy.md#distributions) lists the
-untested ones.
-
-## Clusters of other tools
-
-[Existing clusters](../guides/adopt.md#supported-playbooks) lists the tested playbooks for each tool. kubeadm is tested
-with a real kubelet and containerd, and k3s only with a stand-in: an etcd whose client port, like that of k3s, serves
-only gRPC.
+The guides list the tested [distributions](../guides/deploy.md#distributions), all on amd64, and the playbooks that
+are tested on [other tools' clusters](../guides/adopt.md#supported-playbooks).
 """
 HEAD = """# Compatibility
 
