@@ -10,6 +10,9 @@ name: devel
   workflow_dispatch:
 permissions:
   contents: read
+concurrency:
+  group: devel-${{ github.ref }}
+  cancel-in-progress: true
 jobs:
   role:
     runs-on: ubuntu-latest

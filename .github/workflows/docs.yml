@@ -8,6 +8,10 @@ name: docs
     branches: [main]
 permissions:
   contents: read
+# A deployment finishes. Of the runs that wait for it, only the newest starts.
+concurrency:
+  group: docs
+  cancel-in-progress: false
 jobs:
   site:
     runs-on: ubuntu-latest
@@ -24,6 +28,8 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.14"
+          cache: pip
+          cache-dependency-path: tests/*.txt
       - run: make docs
       - uses: actions/upload-pages-artifact@v4
         with:

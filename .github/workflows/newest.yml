@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs `make test` with the newest release of every development dependency. It commits nothing.
+# Runs `.ci/run` with the newest release of every development dependency. It commits nothing.
 ---
 name: newest
 "on":
@@ -10,10 +10,14 @@ name: newest
   workflow_dispatch:
 permissions:
   contents: read
+concurrency:
+  group: newest-${{ github.ref }}
+  cancel-in-progress: true
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    # Over twice the duration in docs/development/testing.md, because the caches may be empty.
+    timeout-minutes: 75
     steps:
       - uses: actions/checkout@v5
         with:
@@ -23,4 +27,7 @@ jobs:
           python-version: "3.14"
       - run: make lock ARGS=--upgrade
       - run: git diff
-      - run: sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" .ci/run
+      - uses: ./.github/actions/caches
+        with:
+          tier: test
+      - run: .ci/hosted

@@ -14,6 +14,7 @@ jobs:
   test-all:
     uses: ./.github/workflows/test-all.yml
 
+  # It uses no cache, so that no other run can affect the artifact.
   publish:
     needs: test-all
     runs-on: ubuntu-latest

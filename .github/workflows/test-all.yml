@@ -11,11 +11,14 @@ name: test-all
   workflow_call:
 permissions:
   contents: read
+concurrency:
+  group: test-all-${{ github.ref }}
+  cancel-in-progress: true
 jobs:
   parts:
     name: ${{ matrix.part }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 150
     strategy:
       fail-fast: false
       matrix:
@@ -61,8 +64,12 @@ jobs:
       # For Kubernetes and MinIO from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         if: contains(fromJSON('["origins", "repairs", "clients", "recovery"]'), matrix.part)
+      - uses: ./.github/actions/caches
+        with:
+          tier: test-all
+          saves-etcd: ${{ matrix.part == 'modules' }}
       # Each night tests another sample. The scenarios have a job to themselves, so all of them run.
-      - run: >-
-          sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" QUORUM_ETCD_SEED=${{ github.run_number }}
-          QUORUM_ETCD_FULL=${{ matrix.part == 'molecule' && '1' || '' }}
-          .ci/run test-all PART=${{ matrix.part }}
+      - run: .ci/hosted test-all PART=${{ matrix.part }}
+        env:
+          QUORUM_ETCD_SEED: ${{ github.run_number }}
+          QUORUM_ETCD_FULL: ${{ matrix.part == 'molecule' && '1' || '' }}

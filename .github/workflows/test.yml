@@ -13,10 +13,14 @@ name: test
     - cron: "47 3 * * 1"
 permissions:
   contents: read
+concurrency:
+  group: test-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    # Over twice the duration in docs/development/testing.md, because the caches may be empty.
+    timeout-minutes: 75
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,12 +28,15 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.14"
-      - run: sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" .ci/run
+      - uses: ./.github/actions/caches
+        with:
+          tier: test
+      - run: .ci/hosted
 
   pairs:
     name: ansible-core ${{ matrix.pair }}
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
@@ -46,5 +53,7 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}
+          cache: pip
+          cache-dependency-path: tests/*.txt
       - run: make matrix PAIR=${{ matrix.pair }}
       - run: make sanity PAIR=${{ matrix.pair }}

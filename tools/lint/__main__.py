@@ -50,7 +50,8 @@ GATES: dict[str, Callable[[Path], None]] = {
     "ruff": command("ruff", "check", "--quiet", "--output-format", "concise", "."),
     "layout": command("ruff", "format", "--check", "--quiet", "--output-format", "concise", "."),
     "shell": command(
-        "shellcheck", ".ci/run", ".ci/machine", ".ci/python", ".ci/unprivileged-make", "examples/renewal/etcd-renewal"
+        *("shellcheck", ".ci/run", ".ci/hosted", ".ci/machine", ".ci/python", ".ci/unprivileged-make"),
+        "examples/renewal/etcd-renewal",
     ),
 }
 QUICK = ("types", "oldest-python", "changelog", "ruff", "layout", "shell")
