@@ -19,7 +19,7 @@ RECORD_START = re.compile(r"^[\d-]+ [\d:,]+ p=\d+ [^|\n]*\| ", re.MULTILINE)
 UNWANTED = re.compile(r"\[DEPRECATION WARNING\]|\[WARNING\].*duplicate (mapping|dict) key")
 """A duplicate key is the only warning of Ansible's YAML loader that is not a deprecation."""
 THIRD_PARTY = re.compile(
-    r"(Origin:|mapping from) \S*/site-packages/"
+    r"(Origin:|mapping from) [^:]*/site-packages/"
     # Molecule runs `ansible-config dump`, which loads these callbacks.
     r"|: (oneline|tree) has been deprecated"
     r"|Use of strategy plugins not included in ansible.builtin"

@@ -16,7 +16,7 @@ from tools import ansible_warnings
 pytestmark = pytest.mark.slow
 
 PLAYBOOK = """
-- import_playbook: site-packages/other.yml
+- import_playbook: my venv/site-packages/other.yml
 - hosts: localhost
   gather_facts: false
   vars: {ours: 1, ours: 2}
@@ -33,8 +33,9 @@ for path in sys.argv[1:]:
 
 @pytest.mark.parametrize("callback", ["ansible.builtin.default", "ansible.posix.jsonl"])
 def test_only_our_warnings_are_found(callback, tmp_path, ansible_log):
-    (tmp_path / "site-packages").mkdir()
-    (tmp_path / "site-packages/other.yml").write_text("- {hosts: localhost, gather_facts: false, vars: {a: 1, a: 2}}")
+    packages = tmp_path / "my venv/site-packages"
+    packages.mkdir(parents=True)
+    (packages / "other.yml").write_text("- {hosts: localhost, gather_facts: false, vars: {a: 1, a: 2}}")
     (tmp_path / "play.yml").write_text(PLAYBOOK)
     run([str(tmp_path / "play.yml")], tmp_path, {"ANSIBLE_STDOUT_CALLBACK": callback})
     (tmp_path / "copy.log").write_text(ansible_log.read_text())

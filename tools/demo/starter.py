@@ -9,6 +9,7 @@ process. This process starts etcd, and stops it on exit.
 
 from __future__ import annotations
 
+import shlex
 import sys
 import threading
 from collections.abc import Callable, Mapping
@@ -28,7 +29,7 @@ class Starter:
 
     def command(self, host: str) -> str:
         """The command that starts etcd on this host."""
-        return f"{sys.executable} {START_ETCD} {self._socket} {host}"
+        return shlex.join([sys.executable, str(START_ETCD), self._socket, host])
 
     def __enter__(self) -> Starter:
         self._listener = Listener(self._socket)

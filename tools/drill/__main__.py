@@ -8,6 +8,7 @@ from __future__ import annotations
 import argparse
 import contextlib
 import select
+import shlex
 import signal
 import sys
 import time
@@ -107,7 +108,7 @@ def _print_instructions(screen: Screen, stage: DrillLab) -> None:
     screen.line()
     screen.paragraph("Open another terminal and load the drill's inventory:")
     screen.line()
-    screen.line(f"      cd {ROOT}")
+    screen.line(f"      cd {shlex.quote(str(ROOT))}")
     screen.line(f"      . {stage.settings.relative_to(ROOT)}")
     screen.line("      ansible-playbook quorum.etcd.status")
     screen.line()

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import shlex
 import subprocess
 import sys
 import zipfile
@@ -120,7 +121,7 @@ def test_environment_follows_a_changed_python(checkout, monkeypatch):
     monkeypatch.delenv("PYTHON")
     assert environment.is_ready()
 
-    interpreter(checkout, f'exec {sys.executable} "$@"')
+    interpreter(checkout, f'exec {shlex.quote(sys.executable)} "$@"')
     monkeypatch.setenv("PATH", f"{programs}:{checkout}", prepend=":")
     monkeypatch.setenv("PYTHON", "python3")
     environment.prepare()

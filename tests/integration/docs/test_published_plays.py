@@ -8,6 +8,7 @@ The target is n4, beside three healthy members. etcdctl gives the verdict.
 
 from __future__ import annotations
 
+import json
 import re
 
 import pytest
@@ -160,7 +161,7 @@ def from_module(index):
     def load(site):
         text = _for_target(module_examples(), site).replace("https://", "http://")
         text = re.sub(r"^ +(ca_cert|client_cert|client_key): .*\n", "", text, flags=re.MULTILINE)
-        text = text.replace("/usr/local/bin/start-etcd", site.starter.command(TARGET))
+        text = text.replace("/usr/local/bin/start-etcd", json.dumps(site.starter.command(TARGET)))
         return [{"hosts": TARGET, "tasks": [yaml.safe_load(text)[index]]}]
 
     return load

@@ -28,7 +28,7 @@ from . import image
 from .credential import injected
 
 TRANSPORTS = ("gateway", "grpc")
-IN_THE_IMAGE = """#!{python}
+IN_THE_IMAGE = """#!/usr/bin/env python3
 import os, sys
 settings = [word for name in os.environ if name.startswith("ANSIBLE_") for word in ("--env", name)]
 os.execvp("docker", {run!r} + settings + [{image!r}, "ansible-playbook"] + sys.argv[1:])
@@ -78,7 +78,7 @@ def play_demo(image_name: str, folder: Path) -> None:
     mounts = [f"--volume={path}:{path}:{mode}" for path, mode in shared.items()]
     command = ["docker", "run", "--rm", "--network=host", f"--user={os.getuid()}:0", *mounts]
     program = folder / "ansible-playbook"
-    program.write_text(IN_THE_IMAGE.format(python=sys.executable, run=command, image=image_name))
+    program.write_text(IN_THE_IMAGE.format(run=command, image=image_name))
     program.chmod(0o755)
     # What the demo reads of Ansible's output comes from a collection that the image does not have.
     collections = os.pathsep.join(("/usr/share/ansible/collections", BUNDLED))

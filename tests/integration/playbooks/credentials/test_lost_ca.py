@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import shutil
 import sys
 from contextlib import contextmanager
@@ -88,7 +89,7 @@ def test_runs_that_sign_nothing_need_no_directory(site):
 def test_the_directory_of_another_user_is_neither_needed_nor_replaced(site, tmp_path, monkeypatch):
     theirs, program = shutil.copytree(site.folder / "ca", tmp_path / "ca"), tmp_path / "ansible-playbook"
     shutil.chown(theirs, "nobody")
-    program.write_text(f'#!/bin/sh\nexec {WITHOUT_ACCESS} {sys.executable} -m ansible playbook "$@"')
+    program.write_text(f'#!/bin/sh\nexec {WITHOUT_ACCESS} {shlex.quote(sys.executable)} -m ansible playbook "$@"')
     program.chmod(0o755)
     monkeypatch.setenv(PROGRAM, str(program))
     before = tls_files(site)

@@ -9,6 +9,7 @@ The hosts are three names of this machine, on which nothing was installed. All r
 from __future__ import annotations
 
 import re
+import shlex
 import sys
 
 import pytest
@@ -94,7 +95,7 @@ def test_an_inventory_without_the_group_is_told(tmp_path):
 )
 def test_only_the_role_uses_pipelining_unless_the_user_has_set_it(tmp_path, variables, environment, sent_as_files):
     python, asked = tmp_path / "python", tmp_path / "asked"
-    python.write_text(f'#!/bin/sh\necho "$*" >> {asked}\nexec {sys.executable} "$@"\n')
+    python.write_text(f'#!/bin/sh\necho "$*" >> {asked}\nexec {shlex.quote(sys.executable)} "$@"\n')
     python.chmod(0o755)
     hosts = inventory(tmp_path, ansible_python_interpreter=str(python), **variables)
     tasks = [{"import_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "plan"}}, {"ping": {}}]

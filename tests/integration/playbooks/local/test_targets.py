@@ -8,6 +8,7 @@ All hosts are this machine. Their ssh, sudo and python are scripts that record h
 
 import json
 import re
+import shlex
 import sys
 
 import pytest
@@ -22,7 +23,7 @@ pytestmark = pytest.mark.slow
 SCRIPTS = {
     "ssh": """export ROUTE="${@: -2:1} $(grep -oE '(Port|User)=\\S+' <<< "$*" | xargs)"; exec sh -c "${@: -1}" """,
     "sudo": 'export ROUTE="$ROUTE sudo ${@: -4:1}"; exec "${@: -3}"',
-    "python": f'echo "$ROUTE $0" >> "${{0%/*}}/routes"; tee -a "${{0%/*}}/payloads" | {sys.executable}',
+    "python": f'echo "$ROUTE $0" >> "${{0%/*}}/routes"; tee -a "${{0%/*}}/payloads" | {shlex.quote(sys.executable)}',
 }
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 import subprocess
 import sys
 
@@ -47,7 +48,8 @@ def start(command, files=None, **fields):
 )
 def test_a_simple_script_is_read_as_a_shell_runs_it(body, tmp_path):
     report = "[sys.argv[1:], {k: v for k, v in os.environ.items() if k.startswith('ETCD_')}]"
-    (tmp_path / "etcd").write_text(f"#!{sys.executable}\nimport json, os, sys\nprint(json.dumps({report}))\n")
+    program = shlex.join([sys.executable, "-c", f"import json, os, sys; print(json.dumps({report}))"])
+    (tmp_path / "etcd").write_text(f'#!/bin/sh\nexec {program} "$@"\n')
     (tmp_path / "etcd").chmod(0o755)
     files = {f"{tmp_path}/vars": "ETCD_NAME='from file'\nETCD_MAX_WALS=2\n", "/run.sh": f"#!/bin/bash\n{body}\n"}
     files["/run.sh"] = files["/run.sh"].replace("DIR", str(tmp_path))
