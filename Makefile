@@ -63,7 +63,7 @@ UNIT_TESTS := tests/unit tools/tests
 FULLY_COVERED := plugins/module_utils/_core plugins/plugin_utils/_steps
 COVERED = $(if $(filter core,$(COVERAGE)),$(addprefix --cov=,$(FULLY_COVERED)),--cov)
 .PHONY: unit
-unit: environment ## Run the unit tests; needs no cluster [ARGS="-k name"] [COVERAGE=1]
+unit: environment ## Run the unit tests; needs no cluster [UNIT_TESTS=path] [ARGS="-k name"] [COVERAGE=1]
 	@$(PYTEST) $(UNIT_TESTS) -q -n $$(nproc) --dist worksteal $(if $(COVERAGE),$(COVERED) --cov-report=) $(ARGS)
 	@if [ "$(COVERAGE)" = 1 ]; then .venv/bin/coverage report; fi
 	@if [ -n "$(COVERAGE)" ]; then .venv/bin/coverage report --include='*/_core/*,*/_steps/*' --fail-under=100; fi
@@ -101,6 +101,13 @@ TESTS := tests/integration
 .PHONY: integration
 integration: environment releases $(IMAGES) ## Test modules and playbooks against real clusters [TESTS=path ARGS="-k name"]
 	@.venv/bin/python -m tools.run_integration $(TESTS) $(ARGS)
+
+MEMBER_TESTS := $(addprefix tests/unit/plugins/module_utils/,_core/member _operations/member _module/test_etcd_member.py) \
+	tests/integration/modules/test_member*.py
+.PHONY: test-member
+test-member: ## Run the unit tests of etcd_member, and one case of each of its fast tests on real clusters [ARGS="-k name"]
+	@$(MAKE) integration RELEASES=latest IMAGES= TESTS="$(MEMBER_TESTS)" \
+		ARGS='--one-release --quick -m "not expensive and not hypothesis" $(subst ','\'',$(ARGS))'
 
 .PHONY: targets
 targets: environment releases ## Run the ansible-test integration targets [TARGET=etcd_member]
