@@ -263,3 +263,8 @@ def test_the_conversion_of_options_imports_no_feature():
     """Every module imports it, so the hosts would compile that feature for every task."""
     assert own_imports(MODULE_UTILS / "_module/option_forms.py") == {"_core.options.converters"}
     assert own_imports(MODULE_UTILS / "_core/options/converters.py") == {"_core.config.spelling", "_core.state.sizes"}
+
+
+def test_plugins_are_directly_in_the_directory_of_their_type():
+    nested = {path.relative_to(PLUGINS).parts[0] for path in PLUGINS.glob("*/*/**/*.py")}
+    assert nested == {"module_utils", "plugin_utils"}
