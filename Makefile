@@ -104,10 +104,11 @@ integration: environment releases $(IMAGES) ## Test modules and playbooks agains
 
 MEMBER_TESTS := $(addprefix tests/unit/plugins/module_utils/,_core/member _operations/member _module/test_etcd_member.py) \
 	tests/integration/modules/test_member*.py
+# Ten workers, because these tests mostly wait for etcd.
 .PHONY: test-member
 test-member: ## Run the unit tests of etcd_member, and one case of each of its fast tests on real clusters [ARGS="-k name"]
 	@$(MAKE) integration RELEASES=latest IMAGES= TESTS="$(MEMBER_TESTS)" \
-		ARGS='--one-release --quick -m "not expensive and not hypothesis" $(subst ','\'',$(ARGS))'
+		ARGS='--one-release --quick -n 10 -m "not expensive and not hypothesis" $(subst ','\'',$(ARGS))'
 
 .PHONY: targets
 targets: environment releases ## Run the ansible-test integration targets [TARGET=etcd_member]
