@@ -14,7 +14,7 @@ import typing as t
 from ..module_utils._core.state.sizes import size_text
 from ..module_utils._module.results import failure_result
 from ..module_utils._operations.backup.backups import STAGING_NAME
-from ..module_utils._operations.backup.snapshot import require_disk_space
+from ..module_utils._operations.backup.disk_space import require_disk_space
 from ..module_utils._operations.cluster.exceptions import Refused
 from ._action import Action, Result
 from ._progress import progress

@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .._operations.backup.snapshot import require_disk_space
+from .._operations.backup.disk_space import require_disk_space
 from .._operations.backup.staging import give_to_owner, remove_abandoned
 from .._operations.backup.verification import read_snapshot
 from .._operations.cluster.exceptions import Refused

@@ -23,7 +23,7 @@ from ..cluster.exceptions import Refused
 from ..host.atomic import flush, remove, remove_tree, rename
 from . import catalog
 from .age import is_encrypted
-from .snapshot import require_disk_space
+from .disk_space import require_disk_space
 from .snapshot_records import (
     SUFFIX,
     differs_from_record,

@@ -21,7 +21,7 @@ from ..host.atomic import flush
 from ..host.digest import file_digest
 from . import age, catalog
 from .backups import staging_file, store_snapshot
-from .snapshot import require_disk_space
+from .disk_space import require_disk_space
 from .snapshot_records import copy_record, read_record
 
 

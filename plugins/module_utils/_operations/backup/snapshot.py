@@ -18,7 +18,7 @@ from ..._client import errors, rpcs
 from ..._client.errors import EtcdError
 from ..._client.gateway.http_endpoints import lists_v2_keys
 from ..._client.transport import call_error
-from ..._core.backup.snapshot_refusals import check_disk_space, no_intact_copy, unusable_path
+from ..._core.backup.snapshot_refusals import no_intact_copy, unusable_path
 from ..._core.backup.snapshots import Snapshot, Source, snapshot_sources
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster, Member, hex_id
@@ -27,6 +27,7 @@ from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
 from ..host.atomic import rename
+from .disk_space import require_disk_space
 from .snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
 from .verification import CHECKSUM_BYTES, DamagedDatabase, path_error, verify_contents
 
@@ -276,15 +277,6 @@ def _require_writable(path: str) -> None:
     directory = os.path.dirname(path)
     if os.path.isdir(directory) and not os.access(directory, os.W_OK | os.X_OK):
         raise PermissionError(errno.EACCES, os.strerror(errno.EACCES), directory)
-
-
-def require_disk_space(path: str, needed: int) -> None:
-    """Requires `needed` free bytes in the path's directory. Raises Refused, OSError."""
-    directory = os.path.dirname(path)
-    disk = os.statvfs(directory)
-    refusal = check_disk_space(directory, needed, disk.f_bavail * disk.f_frsize)
-    if refusal:
-        raise Refused(refusal)
 
 
 @contextlib.contextmanager

@@ -11,7 +11,7 @@ import shutil
 from fnmatch import fnmatch
 
 from .backups import STAGING_NAME, remove_leftovers
-from .snapshot import require_disk_space
+from .disk_space import require_disk_space
 
 # The pattern of Ansible's temporary directories. Their parent may be shared with other programs, as /tmp is.
 _ANSIBLE_TMP_DIRS = "ansible-tmp-*"

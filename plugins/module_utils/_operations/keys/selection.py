@@ -16,7 +16,7 @@ from ..._core.keys.patterns import Selection, patterns_text
 from ..._core.keys.restore import Record, no_keys_selected
 from ..._formats.bbolt.key_count import Version, visit_versions
 from ..._formats.wire_format import decode
-from ..backup.snapshot import require_disk_space
+from ..backup.disk_space import require_disk_space
 from ..cluster.exceptions import Refused
 from ..data.database_file import open_database
 from ..restore.writer import WAL_SEGMENT_BYTES

@@ -13,7 +13,7 @@ from ..._core.backup.backups import backup_seconds
 from ..._core.state.data_directory import Replay
 from ..._formats.raft.bootstrap_files import InitialMember, NewCluster
 from ..archive.bundle import archived_writes
-from ..backup.snapshot import require_disk_space
+from ..backup.disk_space import require_disk_space
 from ..data.database_file import database_path
 from ..data.raft_files import wal_size_after
 from ..host.throwaway import UNREACHABLE_URL

@@ -18,7 +18,7 @@ from pathlib import Path
 
 from ..._client import rpcs
 from ..._formats.raft.bootstrap_files import WAL_NAME, initial_wal, new_cluster
-from ..backup.snapshot import require_disk_space
+from ..backup.disk_space import require_disk_space
 from ..cluster.exceptions import Refused
 from ..data.data_dir import wal_directory
 from ..data.database_file import database_path, read_database

@@ -25,7 +25,8 @@ from ..._core.state.model import Member, hex_id
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_content import DatabaseContent
 from ..._formats.raft.bootstrap_files import InitialMember, NewCluster
-from ..backup.snapshot import partial_file, require_disk_space
+from ..backup.disk_space import require_disk_space
+from ..backup.snapshot import partial_file
 from ..backup.snapshot_input import append_checksum
 from ..backup.snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
 from ..backup.verification import path_error, verify_contents
