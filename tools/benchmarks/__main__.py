@@ -38,7 +38,11 @@ BENCHMARKS = (
     "suite",
 )
 RELEASES = releases.TESTED_MINORS[-1:]
-ROW_NAMES = {"role": tuple(row.name for row in ROWS), "backups": backup_rows.NAMES}
+ROW_NAMES = {
+    "role": tuple(row.name for row in ROWS),
+    "restore": backup_rows.BASELINE_ROWS,
+    "backups": backup_rows.NAMES,
+}
 
 
 def main() -> int:
@@ -102,8 +106,10 @@ def _checks(rounds: int, arguments: argparse.Namespace) -> list[Target]:
 
 
 def _restore(rounds: int, arguments: argparse.Namespace) -> list[Target]:
-    from . import restore
+    from . import restore, restore_baseline
 
+    if arguments.baseline:
+        return restore_baseline.compare(arguments.baseline, rounds, arguments.size or (), arguments.only)
     return restore.measure(rounds, arguments.size or snapshot.SIZES, arguments.profile)
 
 
@@ -177,13 +183,15 @@ def _arguments() -> argparse.Namespace:
         help=f"snapshot, restore, backups: database size in MiB, repeatable {snapshot.SIZES}; checks uses the largest, "
         "and the rows undo and history have their own default",
     )
-    parser.add_argument("--baseline", metavar="COMMIT", help="role, checks: compare with the role of this commit")
+    parser.add_argument("--baseline", metavar="COMMIT", help="role, checks, restore: compare with this commit")
     parser.add_argument("--plot", type=Path, default=PLOT, help="availability: output file for the plot")
     arguments = parser.parse_args()
     rows = [row for name in arguments.benchmark or BENCHMARKS for row in ROW_NAMES.get(name, ())]
     for name in arguments.only:
         if name not in rows:
             parser.error(f"--only: {name!r} is not a row of these benchmarks, which have {', '.join(rows) or 'none'}")
+        if name in backup_rows.BASELINE_ROWS and not arguments.baseline:
+            parser.error(f"--only: the row {name!r} needs --baseline")
     return arguments
 
 

@@ -40,7 +40,7 @@ def delete_prefix(gateway: Gateway, prefix: str) -> None:
 
 
 class Site:
-    """No playbook takes a backup before its change."""
+    """By default, no playbook takes a backup before its change."""
 
     def __init__(self, hosts: role.Hosts, backups: Path, size: int) -> None:
         self.hosts = hosts
@@ -63,7 +63,7 @@ class Site:
         (file,) = (path for path in self._backups.glob("*.db*") if path.suffix != ".json")
         return file
 
-    def restore(self, file: Path, **options: str) -> Timing:
+    def restore(self, file: Path, **options: object) -> Timing:
         """Deletes the replaced data afterwards."""
         timing = self.play("restore", restore_from=str(file), forget="etcd", restore_again=uuid.uuid4().hex, **options)
         self.delete_replaced_data()

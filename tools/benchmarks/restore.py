@@ -26,7 +26,7 @@ from etcd_testbed import Cluster, releases
 from etcd_testbed.gateway import Gateway, GatewayError, encoded
 from etcd_testbed.session import current
 
-from . import plain_restore, role
+from . import peaks, plain_restore, role
 from .figures import Target, print_targets
 from .timing import Timing
 
@@ -37,12 +37,6 @@ WRITE_INTERVAL, WRITE_TIMEOUT, TIMEOUT = 0.02, 1.0, 120
 MAX_OUTAGE_RATIO, MAX_MIB_ABOVE_PING = 1.2, 20
 MAX_RUN_RATIOS = {200: 1.4, 2048: 1.15}
 UNCOMPRESSED = "plain without -C"
-PEAKS = "/run/module-peaks"
-# Python runs this line of a .pth file at each start. VmHWM excludes child processes, such as etcd and etcdutl.
-RECORD_PEAK = (
-    "import atexit, sys; atexit.register(lambda: 'ansible.module_utils.basic' in sys.modules and "
-    f"open('{PEAKS}', 'a', 1).writelines(line for line in open('/proc/self/status') if 'VmHWM' in line))\n"
-)
 METHOD = f"""
 Hosts:  {role.SIZE} systemd containers on one disk; stock Ansible with pipelining; etcd
         with fsync, without TLS or authentication.
@@ -206,7 +200,7 @@ def _gaps(writes: Sequence[Write]) -> tuple[float, float]:
 class _Site:
     def __init__(self, hosts: role.Hosts, snapshot: Path, size: int) -> None:
         self._hosts, self._snapshot = hosts, snapshot
-        self._backups, self._peaks = snapshot.with_name("backups"), snapshot.with_name("peaks")
+        self._backups = snapshot.with_name("backups")
         self._variables = {
             **role.archive_variables(VERSION),
             "etcd_cluster_name": NAME,
@@ -219,11 +213,9 @@ class _Site:
         """Ends with a restore, so that the first round replaces the same data as the others."""
         self._play("deploy")
         etcdutl = str(releases.find(VERSION).etcd.with_name("etcdutl"))
-        files = [
-            {"src": etcdutl, "dest": plain_restore.ETCDUTL, "mode": "0755"},
-            {"content": RECORD_PEAK, "dest": "/usr/lib/python3/dist-packages/record_peak.pth"},
-        ]
-        self._hosts.run_tasks([{"ansible.builtin.copy": file} for file in files])
+        copy = {"src": etcdutl, "dest": plain_restore.ETCDUTL, "mode": "0755"}
+        self._hosts.run_tasks([{"ansible.builtin.copy": copy}])
+        peaks.start_recording(self._hosts)
         self.restore_uncompressed()
 
     def restore(self) -> Timing:
@@ -236,30 +228,24 @@ class _Site:
         return self.restore_plainly(role.UNCOMPRESSED)
 
     def ping_mebibytes(self) -> float:
-        self._hosts.run_tasks([{"ansible.builtin.raw": f"rm {PEAKS}"}, {"ansible.builtin.ping": {}}])
-        return self._peak_mebibytes()
+        peaks.reset(self._hosts)
+        self._hosts.run_tasks([{"ansible.builtin.ping": {}}])
+        return peaks.mebibytes(self._hosts)
 
     def sample(self, restore: Callable[[], Timing]) -> tuple[Sample, Timing]:
         self._clean()
         Gateway(self.urls[0]).put("/bench/later", "not in the snapshot", TIMEOUT)
         timing, outage, pause = under_writes(self.urls, restore)
-        return Sample(outage, pause, timing.seconds, self._peak_mebibytes()), timing
+        return Sample(outage, pause, timing.seconds, peaks.mebibytes(self._hosts)), timing
 
     def _play(self, playbook: str, **options: str) -> Timing:
         variables = self._variables | {f"etcd_cluster_{name}": value for name, value in options.items()}
         return self._hosts.run(f"quorum.etcd.{playbook}", f"--extra-vars={json.dumps(variables)}")
 
     def _clean(self) -> None:
-        self._hosts.run_tasks([{"ansible.builtin.raw": f"rm -r {PEAKS} {plain_restore.DATA_DIR}/*-before-restore-*"}])
+        self._hosts.run_tasks([{"ansible.builtin.raw": f"rm -r {plain_restore.DATA_DIR}/*-before-restore-*"}])
+        peaks.reset(self._hosts)
         for file in self._backups.glob("*.db*"):
             file.unlink()
         # Otherwise the kernel would write the previous run's data during this one.
         os.sync()
-
-    def _peak_mebibytes(self) -> float:
-        fetch = {"src": f"{PEAKS}.copy", "dest": f"{self._peaks}/{{{{ inventory_hostname }}}}", "flat": True}
-        # The copy excludes the modules that fetch it.
-        copy = {"ansible.builtin.raw": f"cp {PEAKS} {PEAKS}.copy"}
-        self._hosts.run_tasks([copy, {"ansible.builtin.fetch": fetch}])
-        lines = [line for file in self._peaks.iterdir() for line in file.read_text().splitlines()]
-        return max(int(line.split()[1]) for line in lines) / 1024

@@ -9,7 +9,7 @@ from unittest import mock
 
 import pytest
 
-from tools.benchmarks import backup_rows, backups, growth, undo
+from tools.benchmarks import backup_rows, backups, growth, restore_baseline, undo
 from tools.benchmarks.timing import Timing
 
 ROW = undo.Row("row", "the row", undo.Accident.restore_keys, 1.5)
@@ -49,3 +49,22 @@ def test_the_undo_rows_run_alone(only: str, rows: list[str]) -> None:
     with mock.patch.object(undo, "measure", return_value=[]) as measure:
         assert backups.measure(1, (), [only], False) == []
     measure.assert_called_once_with(1, undo.SIZE, rows, False)
+
+
+def restores(*times, outage=2, is_correct=True):
+    return [restore_baseline.Sample(Timing(seconds, 0, [], ""), outage, 40, is_correct) for seconds in times]
+
+
+def test_a_restore_is_compared_with_the_baseline_by_its_medians():
+    targets = restore_baseline.report("row", 0.6, restores(10, 9, 50), restores(7, 1, 99, outage=1, is_correct=False))
+    assert [(target.measured, target.is_met) for target in targets] == [
+        (0.7, False),
+        (1, True),
+        (0.5, True),
+        (3, False),
+    ]
+
+
+def test_a_restore_on_new_hosts_has_no_outage():
+    targets = restore_baseline.report("row", 0.6, restores(10, outage=None), restores(6, outage=None))
+    assert [(target.measured, target.is_met) for target in targets] == [(0.6, True), (1, True), (0, True)]
