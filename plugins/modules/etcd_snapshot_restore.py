@@ -51,6 +51,13 @@ options:
         is detected from the content. It is unpacked to a temporary file on the disk of O(data_dir).
     type: path
     required: true
+  verified_sha256:
+    description:
+      - The value of C(snapshot.sha256) that M(quorum.etcd.etcd_snapshot) or M(quorum.etcd.etcd_backup) has returned for
+        the snapshot of which O(snapshot) is a copy. For an archive, that is the checksum of the unpacked snapshot.
+      - The module then refuses any other file, and does not verify the pages and records again.
+    type: str
+    version_added: 0.7.0
   max_size:
     description:
       - The size limit for an unpacked archive or a copied database, in bytes or with a unit such as V(32GiB).
@@ -288,6 +295,7 @@ def main() -> None:
     module = EtcdModule(
         argument_spec={
             "snapshot": {"type": "path", "required": True},
+            "verified_sha256": {"type": "str"},
             "max_size": {"type": "bytes", "context": {"form": "size"}},
             "skip_hash_check": {"type": "bool", "default": False},
             "rehearse_with": {"type": "str", "context": {"form": "command"}},

@@ -20,7 +20,6 @@ options:
   state:
     description:
       - V(listed) describes the backups in O(directory), and the file at O(path).
-      - V(restored) describes what earlier restores have left in O(records_dir), O(directory) and O(revision_file).
       - V(described) verifies and reads the snapshot at O(path).
       - V(fetched) copies the file at O(path) to the controller.
       - V(placed) copies it to O(target).
@@ -28,7 +27,7 @@ options:
       - V(stored) copies the replay result at O(path) to O(directory), unless a backup there has its checksum.
       - V(checked) verifies that C(age) can encrypt for O(recipients), and that the files in O(offsite) are usable.
     type: str
-    choices: [listed, restored, described, fetched, placed, stored, discarded, checked]
+    choices: [listed, described, fetched, placed, stored, discarded, checked]
     required: true
   directory:
     description: The backup directory.
@@ -41,10 +40,6 @@ options:
     type: bool
     default: false
     version_added: 0.5.0
-  sha256:
-    description: The checksum that the copy at O(target) must have.
-    type: str
-    version_added: 0.5.0
   target:
     description: The path of a copy on the same host.
     type: path
@@ -53,14 +48,6 @@ options:
     description: Whether to count the keys of the newest backups, which reads their files.
     type: bool
     default: false
-  records_dir:
-    description: The directory of the restore records.
-    type: path
-    version_added: 0.5.0
-  revision_file:
-    description: The file with the initial revision of the last restore.
-    type: path
-    version_added: 0.5.0
   record:
     description: The fields of the stored backup's record.
     type: dict
@@ -97,10 +84,6 @@ contents:
   description: The last entry, the size, the key count and the hash of the root password.
   type: dict
   returned: with RV(snapshot)
-earlier:
-  description: The restore records, the saved replay results, and the initial revision of the last restore.
-  type: dict
-  returned: when O(state=restored)
 file:
   description: The size, the time and the record of the file at O(path). V(null) if there is none.
   type: dict

@@ -40,6 +40,10 @@ options:
     description: Whether RV(logs) includes the WALs that restores have set aside.
     type: bool
     default: false
+  restores:
+    description: The C(records_dir), C(backup_dir) and C(revision_file) from which RV(earlier) is read.
+    type: dict
+    version_added: 0.7.0
   src:
     description: The backup on the controller, or for V(searched) its outline.
     type: path
@@ -96,6 +100,11 @@ options:
     type: bool
     default: false
     version_added: 0.5.0
+  harmless_size:
+    description: The size in bytes up to which a result with few free pages is not defragmented.
+    type: int
+    default: 0
+    version_added: 0.7.0
   checkpoints:
     description: The state of each host's database, as in RV(logs), with which the replay is compared.
     type: dict
@@ -129,10 +138,18 @@ archive:
   description: The entries and the period that the increments cover, and any gap.
   type: dict
   returned: when O(state=collected)
+contents:
+  description: The last entry, the size, the key count and the hash of the root password.
+  type: dict
+  returned: with RV(snapshot)
 difference:
   description: The evidence that the member has another history than the backup. Empty without any.
   type: str
   returned: when O(state=searched)
+earlier:
+  description: The restore records, the saved replay results, and the initial revision of the last restore.
+  type: dict
+  returned: when O(restores) is set
 found:
   description: The notable groups of deletions, and the writes to O(patterns). V(null) if the WAL is not usable.
   type: dict
@@ -150,6 +167,10 @@ logs:
   type: list
   elements: dict
   returned: when O(state=described)
+snapshot:
+  description: The verified result, as in M(quorum.etcd.etcd_snapshot).
+  type: dict
+  returned: when O(state=applied), unless O(only_keys=true)
 staged:
   description: The temporary file with the result.
   type: str

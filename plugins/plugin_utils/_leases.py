@@ -47,6 +47,8 @@ class Held(t.NamedTuple):
     flush: dict[str, list[str]] | None = None
     # Whether a failure to flush fails the run.
     requires_flush: bool = True
+    # The run's copy of the snapshot to restore, which the cleanup must delete until staging has begun.
+    unused_snapshot: str = ""
 
 
 def this_run(task: t.Any) -> Holder:

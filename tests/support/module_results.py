@@ -10,10 +10,14 @@ import json
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, render_advice
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.contents import describe_snapshot
 
 RECORDED = Path(__file__).with_name("recording") / "results"
 # The temporary files that modules leave on their host.
 REPLAYED = "/staging/replay/etcd-backup.db"
+_SNAPSHOT = next(Path(__file__).parents[1].glob("unit/stored_formats/fixtures/cc66e10/backups/*.db"))
+_DESCRIBED = describe_snapshot(read_snapshot(str(_SNAPSHOT), counts_keys=True))
 NOTHING_FOUND = {
     "deletions": [],
     "hidden": {"group_count": 0, "key_count": 0, "patterns": [], "has_more_patterns": False},
@@ -60,13 +64,7 @@ WRITTEN = {
     "expired_certificates": {"changed": True, "signed": []},
     "host_copy": {"changed": True, "dest": "/copy"},
     "inventory_variables": {"changed": True, "files": ["group_vars/etcd.yml"], "text": ""},
-    "member_backups": {
-        "changed": False,
-        "backups": [],
-        "file": None,
-        "problem": "",
-        "earlier": {"records": [], "saved": [], "initial_revision": None},
-    },
+    "member_backups": {"changed": False, "backups": [], "file": None, "problem": ""},
     "member_backups described": {"changed": False, "snapshot": None},
     "member_data count_keys": {"changed": False, "key_count": 0},
     "member_data digest": {"changed": False, "digests": {}, "damage": "", "was_copied": None},
@@ -77,8 +75,8 @@ WRITTEN = {
     "member_keys saved": {"changed": False},
     "member_keys searched": {"changed": False, "found": EMPTY_HISTORY},
     "member_keys written": {**_KEYS, "changed": True},
-    "member_replay": {"changed": False, "logs": []},
-    "member_replay applied": {"changed": False, "staged": REPLAYED, "verified_index": 20},
+    "member_replay": {"changed": False, "logs": [], "earlier": {"records": [], "saved": [], "initial_revision": None}},
+    "member_replay applied": {"changed": False, "staged": REPLAYED, "verified_index": 20, **_DESCRIBED},
     "member_replay collected": {"changed": False, "archive": ARCHIVE, "staged": BUNDLE},
     "member_replay received": {"changed": False, "staged": BUNDLE},
     "member_replay compared": {**_COMPARED, "found": None},

@@ -10,7 +10,7 @@ import typing as t
 
 from .._operations.backup.disk_space import require_disk_space
 from .._operations.backup.staging import give_to_owner, remove_abandoned
-from .._operations.backup.verification import read_snapshot
+from .._operations.backup.verification import read_copy, read_snapshot
 from .._operations.cluster.exceptions import Refused
 from .._operations.restore.rehearsal import rehearse
 from . import etcd_data_dir_snapshot, etcd_snapshot
@@ -32,7 +32,7 @@ def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
             # The rehearsal was part of taking the snapshot.
             result["rehearsed"] = True
         else:
-            result.update(_try_rehearsal(path, params["rehearse_with"]))
+            result.update(_try_rehearsal(path, params["rehearse_with"], result["snapshot"]["sha256"]))
     give_to_owner(path, os.path.dirname(path))
     return result
 
@@ -57,10 +57,10 @@ def _check_existing_backup(params: t.Mapping[str, t.Any]) -> Result:
     return _try_rehearsal(params["staging"], params["rehearse_with"])
 
 
-def _try_rehearsal(path: str, program: str) -> Result:
+def _try_rehearsal(path: str, program: str, verified_sha256: str = "") -> Result:
     """Rehearses a restore of the snapshot. Returns `rehearsed`, and the refusal if the rehearsal has failed."""
     try:
-        rehearse(read_snapshot(path), program)
+        rehearse(read_copy(path, verified_sha256) if verified_sha256 else read_snapshot(path), program)
     except Refused as refused:
         # Not raised, so that the action plugin can keep the backup before it fails the task.
         return {"rehearsed": False, **failure_result(refused)}

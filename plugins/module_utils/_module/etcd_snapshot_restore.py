@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import typing as t
 
 from .._client.auth.password_file import root_login
@@ -17,7 +18,7 @@ from .._core.state.versions import EXAMPLE_VERSION, minor_of
 from .._formats.raft.bootstrap_files import BUMP, InitialMember, NewCluster, restored_cluster
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings
-from .._operations.backup.verification import path_error
+from .._operations.backup.verification import path_error, read_copy, read_snapshot
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.data_dir import is_locked
 from .._operations.data.database_file import read_database_file
@@ -64,7 +65,10 @@ def _restore_data_dir(
     layout = resolve_layout(params["data_dir"], params["wal_dir"] or "")
     require_replaceable(layout, path)
     scratch_dir = None if check_mode else nearest_existing(layout.data_dir)
-    with open_snapshot(path, scratch_dir, params.get("max_size"), bool(params.get("skip_hash_check"))) as snapshot:
+    limits = params.get("max_size"), bool(params.get("skip_hash_check"))
+    sha256 = params.get("verified_sha256")
+    read = functools.partial(read_copy, sha256=sha256) if sha256 else read_snapshot
+    with open_snapshot(path, scratch_dir, *limits, read) as snapshot:
         refusal = check_snapshot_version(path, snapshot.storage_version or snapshot.cluster_version, params["release"])
         revision_increase = max(bump, params.get("min_revision", 0) - (snapshot.revision or 0))
         refusal = refusal or check_revision_bump(snapshot.revision or 0, revision_increase)

@@ -18,15 +18,13 @@ from .._operations.backup import catalog
 from .._operations.backup.age import check_recipients
 from .._operations.backup.backups import staging_file, store_snapshot
 from .._operations.backup.offsite_check import offsite_problem
-from .._operations.backup.past_revisions import restored_revision
 from .._operations.backup.snapshot_input import is_plain
-from .._operations.backup.snapshot_records import SUFFIX, parse_members, record_warnings, snapshot_data
+from .._operations.backup.snapshot_records import SUFFIX, parse_members, record_warnings
 from .._operations.backup.staging import copy_privately, discard, give_to_owner, remove_abandoned
-from .._operations.backup.verification import path_error, read_snapshot, require_unchanged
+from .._operations.backup.verification import path_error, read_snapshot
 from .._operations.cluster.exceptions import Refused
 from .._operations.host.atomic import flush
-from .._operations.restore.contents import read_contents
-from .._operations.restore.restore_records import read_records
+from .._operations.restore.contents import describe_snapshot
 from .results import Result, run_module
 
 Params = t.Mapping[str, t.Any]
@@ -39,11 +37,8 @@ def main() -> None:
             "directory": {"type": "path"},
             "path": {"type": "path"},
             "is_temporary": {"type": "bool", "default": False},
-            "sha256": {"type": "str"},
             "target": {"type": "path"},
             "count_keys": {"type": "bool", "default": False},
-            "records_dir": {"type": "path"},
-            "revision_file": {"type": "path"},
             "record": {"type": "dict"},
             "recipients": {"type": "list", "elements": "str"},
             "offsite": {"type": "dict"},
@@ -67,31 +62,18 @@ def _list_backups(params: Params, _check_mode: bool) -> Result:
     return dict(catalog.build_listing(params["directory"] or "", params["path"] or "", params["count_keys"]))
 
 
-def _describe_earlier_restores(params: Params, _check_mode: bool) -> Result:
-    """Returns what earlier restores have left: their records, saved WAL replays, and the last starting revision."""
-    records, warnings = read_records(params["records_dir"])
-    try:
-        saved = catalog.saved_replays(params["directory"])
-    except OSError as error:
-        saved = []
-        warnings.append(f"{params['directory']} cannot be read: {error.strerror}.")
-    earlier = {"records": records, "saved": saved, "initial_revision": restored_revision(params["revision_file"])}
-    return {"earlier": earlier, "warnings": warnings}
-
-
 def _describe_snapshot(params: Params, _check_mode: bool) -> Result:
     """Verifies and describes the snapshot at `path`. `snapshot` is None unless the file is usable as it is."""
     path = params["path"]
     if not is_plain(path):
         # The controller must decrypt or unpack the file.
         return {"snapshot": None}
-    snapshot = read_snapshot(path)
-    contents = read_contents(path, path)
-    return {"snapshot": snapshot_data(snapshot), "contents": contents, "warnings": record_warnings(snapshot)}
+    snapshot = read_snapshot(path, counts_keys=True)
+    return {**describe_snapshot(snapshot), "warnings": record_warnings(snapshot)}
 
 
 def _copy_to_target(params: Params, check_mode: bool) -> Result:
-    """Copies the file at `path` to `target`, and verifies the checksum of the copy."""
+    """Copies the file at `path` to `target`. The restore verifies the copy."""
     source = params["path"]
     target = params["target"]
     if os.path.realpath(source) == os.path.realpath(target):
@@ -100,7 +82,6 @@ def _copy_to_target(params: Params, check_mode: bool) -> Result:
         Path(target).unlink(missing_ok=True)
         copy_privately(source, target, may_link=params["is_temporary"])
         os.chown(target, os.geteuid(), os.getegid())
-        require_unchanged(target, params["sha256"], source)
     return {"changed": True, "diff": {"before": "", "after": f"{target}\n"}}
 
 
@@ -138,7 +119,7 @@ def _store_replay(params: Params, check_mode: bool) -> Result:
     with contextlib.suppress(FileExistsError):
         os.makedirs(os.path.dirname(directory.rstrip("/")), 0o755)
     with staging_file(directory, record["size"]) as staging:
-        copy_privately(source, staging)
+        copy_privately(source, staging, may_link=params["is_temporary"])
         stored = store_snapshot(Snapshot(staging, **record), directory, extension, replay=replay)
     record_path = stored.path + SUFFIX
     for path in (directory, stored.path, record_path):
@@ -160,7 +141,6 @@ def _check_upload(params: Params, _check_mode: bool) -> Result:
 
 _OPERATION_BY_STATE = {
     "listed": _list_backups,
-    "restored": _describe_earlier_restores,
     "described": _describe_snapshot,
     "fetched": _stage_for_fetch,
     "placed": _copy_to_target,

@@ -1,7 +1,12 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_replay: finds and searches a host's WALs and archived writes, and applies them to a copy of a backup."""
+"""member_replay: finds and searches a host's WALs and archived writes, and applies them to a copy of a backup.
+
+Every call compiles what it imports, so a state imports its own code.
+"""
+
+# pylint: disable=import-outside-toplevel
 
 from __future__ import annotations
 
@@ -11,20 +16,11 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from .._core.archive.selection import Wanted
-from .._core.backup.checkpoints import Checkpoint
-from .._formats.bbolt.key_history import HistorySample
-from .._operations.archive import collect
 from .._operations.backup.staging import copy_privately, make_room, remove_abandoned
 from .._operations.backup.verification import path_error, require_unchanged
-from .._operations.data.raft_files import Unreadable
-from .._operations.host.image_binary import temporary_binary
-from .._operations.keys.outline import Outline, load_outline, outline_of
-from .._operations.keys.search import search_log
-from .._operations.restore.history_check import log_difference, sample_database, sample_difference
-from .._operations.restore.member_logs import Paths, describe_logs, open_member_data
-from .._operations.restore.point_in_time import Request, replay_backup
-from .._operations.restore.replay_source import Archived, Source, archive_difference
+from .._operations.restore.member_logs import describe_logs, open_member_data
+from .._operations.restore.replay_source import Archived, Source
+from .._operations.restore.restore_records import describe_earlier_restores
 from .commands import runner_of
 from .results import Result, run_module
 
@@ -40,6 +36,7 @@ def main() -> None:
             "data_dir": {"type": "path", "required": True},
             "wal_dir": {"type": "path"},
             "with_earlier": {"type": "bool", "default": False},
+            "restores": {"type": "dict"},
             "suffix": {"type": "str", "default": ""},
             "uses_wal": {"type": "bool", "default": True},
             "archived": {"type": "dict"},
@@ -53,6 +50,7 @@ def main() -> None:
             "program": {"type": "path"},
             "image": {"type": "str"},
             "only_keys": {"type": "bool", "default": False},
+            "harmless_size": {"type": "int", "default": 0},
             "checkpoints": {"type": "dict", "default": {}},
             "accept": {"type": "list", "elements": "str", "default": []},
             "src": {"type": "path"},
@@ -76,7 +74,7 @@ def _run_operation(module: AnsibleModule) -> Result:
     wal_dir = params["wal_dir"] or ""
     try:
         if params["state"] == "described":
-            return {"logs": describe_logs(data_dir, wal_dir, params["with_earlier"])}
+            return {"logs": describe_logs(data_dir, wal_dir, params["with_earlier"]), **_describe_restores(params)}
         if params["staging_size"]:
             make_room(params["staging"], params["staging_size"])
             return {}
@@ -90,60 +88,37 @@ def _run_operation(module: AnsibleModule) -> Result:
             source = Source(paths if params["uses_wal"] else None, archived)
             if params["state"] == "applied":
                 return _replay_onto_backup(module, source)
-            return _compare_and_search(params, source)
+            from .member_replay_search import compare_and_search
+
+            return compare_and_search(params, source)
     except OSError as error:
         raise path_error(data_dir, error) from error
 
 
+def _describe_restores(params: t.Mapping[str, t.Any]) -> Result:
+    if not params["restores"]:
+        return {}
+    earlier, warnings = describe_earlier_restores(**params["restores"])
+    return {"earlier": earlier, "warnings": warnings}
+
+
 def _collect_increments(request: t.Mapping[str, t.Any], staging: str) -> Result:
     """Verifies the archived WAL increments beside a backup, and bundles them in the file `staging`."""
+    from .._core.archive.selection import Wanted
+    from .._operations.archive import collect
+
     remove_abandoned(staging)
     parsed = collect.Request(**request)._replace(wanted=Wanted(**request["wanted"]))
     archive, warnings = collect.collect(parsed, staging, identity=None)
     return {"archive": archive, "warnings": warnings}
 
 
-def _compare_histories(backup: str | None, outline: Outline, paths: Paths | None) -> Result:
-    """Returns in `difference` how a member's data diverges from a backup's history; empty if it does not.
-
-    `backup` is None if the controller has the file, and compares it with the returned `history` itself. `paths` is
-    None if the member's data is not used.
-    """
-    if paths is None:
-        return {"difference": "", "history": HistorySample()._asdict()}
-    history = sample_database(paths, outline.ending.revision)
-    difference = log_difference(outline.ending, paths)
-    if backup and not difference:
-        difference = sample_difference(backup, history)
-    return {"difference": difference, "history": history._asdict()}
-
-
-def _compare_and_search(params: t.Mapping[str, t.Any], source: Source) -> Result:
-    """Compares the log with a backup's history, and in the state `searched` finds the deletions after the backup.
-
-    In the result, `difference` says how the histories diverge, and `gap` why the log cannot be read.
-    """
-    backup = params["path"]
-    outline = outline_of(backup, params["patterns"]) if backup else load_outline(params["staging"])
-    result: Result = {**_compare_histories(backup, outline, source.paths), "gap": "", "found": None}
-    try:
-        result["difference"] = result["difference"] or archive_difference(source)
-        if params["state"] == "searched" and not result["difference"]:
-            result["found"] = search_log(
-                outline,
-                source,
-                last_index=params["last_index"],
-                committed=params["committed"],
-                patterns=params["patterns"],
-                source_entry=params["source_entry"],
-            )
-    except Unreadable as error:
-        result["gap"] = str(error)
-    return result
-
-
 def _replay_onto_backup(module: AnsibleModule, source: Source) -> Result:
-    """Applies the log entries up to `last_index` to a copy of the backup at `staging`."""
+    """Applies the log entries up to `last_index` to a copy of the backup at `staging`, and describes the result."""
+    from .._core.backup.checkpoints import Checkpoint
+    from .._operations.restore.contents import describe_snapshot
+    from .._operations.restore.point_in_time import Request, replay_backup
+
     params = module.params
     staging = params["staging"]
     if params["path"]:
@@ -153,7 +128,12 @@ def _replay_onto_backup(module: AnsibleModule, source: Source) -> Result:
     with contextlib.ExitStack() as stack:
         program = params["program"]
         if params["image"]:
+            from .._operations.host.image_binary import temporary_binary
+
             program = stack.enter_context(temporary_binary(runner_of(module), params["image"], params["data_dir"]))
         members = {host: Checkpoint(**fields) for host, fields in params["checkpoints"].items()}
-        request = Request(source, params["last_index"], program, params["only_keys"], members, params["accept"])
-        return replay_backup(staging, request)._asdict()
+        options = {name: params[name] for name in ("last_index", "only_keys", "accept", "harmless_size")}
+        request = Request(source, program=program, members=members, **options)
+        replayed = replay_backup(staging, request)
+    description = describe_snapshot(replayed.snapshot) if replayed.snapshot else {}
+    return {"verified_index": replayed.verified_index, "warnings": replayed.warnings, **description}

@@ -146,8 +146,9 @@ def release(step: Step) -> Result:
         if result.get("failed"):
             step.warn(f"An unfinished change remains on {step.host} for the next run: {result['msg']}")
     renewal = _lease_call(held.service, state="renewed", ttl=held.ttl)._replace(required=False)
-    if held.staging_dir and not step.call(renewal).get("failed"):
-        step.call(Call("host_cleanup", {"paths": [held.staging_dir]}, required=False))
+    leftovers = [path for path in (held.staging_dir, held.unused_snapshot) if path]
+    if leftovers and not step.call(renewal).get("failed"):
+        step.call(Call("host_cleanup", {"paths": leftovers}, required=False))
     calls = [_release_call(held)]
     if held.has_unit:
         # The dependents are last, so that a unit that does not start cannot keep the lease held.

@@ -18,6 +18,7 @@ from ...module_utils._core.role.run.state import Run
 from ...module_utils._operations.backup import snapshot_records
 from ...module_utils._operations.backup.encrypted import store_encrypted
 from ...module_utils._operations.backup.verification import path_error, read_snapshot
+from ...module_utils._operations.data.member_data import stored_key_count
 from ...module_utils._operations.restore.contents import read_contents
 from .. import _plaintext
 from .._action import Result
@@ -130,7 +131,8 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
         result["snapshot"]["path"] = _store_encrypted(run, file)
     # The members are stopped for the final one, so only the trial is read for the plan.
     if is_trial:
-        contents = restore_plan.describe_contents(step, result["snapshot"], read_contents(file, file), file)
+        database = read_contents(file, file, stored_key_count(file))
+        contents = restore_plan.describe_contents(step, result["snapshot"], database, file)
     else:
         contents = run.snapshot_contents
     return {**contents, **result, "file": file}

@@ -26,16 +26,15 @@ def read_logs(step: Step) -> Result:
     run = step.run
     step.when(run.maybe_observed, "the host is reachable")
     replays = bool(run.options["restore_until"])
-    logs = step.call(Call("member_replay", {**data_paths(run), "with_earlier": replays}))["logs"]
-    if not replays or run.operation.copies_keys:
-        return {"logs": logs, "earlier": earlier_restores.NONE}
-    args = {
-        "state": "restored",
-        "directory": run.options["backup_host_dir"],
-        "records_dir": earlier_restores.records_dir(run),
-        "revision_file": revision.host_file(run),
-    }
-    return {"logs": logs, "earlier": step.call(Call("member_backups", args))["earlier"]}
+    args = {**data_paths(run), "with_earlier": replays}
+    if replays and not run.operation.copies_keys:
+        args["restores"] = {
+            "records_dir": earlier_restores.records_dir(run),
+            "backup_dir": run.options["backup_host_dir"],
+            "revision_file": revision.host_file(run),
+        }
+    result = step.call(Call("member_replay", args))
+    return {"logs": result["logs"], "earlier": result.get("earlier", earlier_restores.NONE)}
 
 
 @reads(QUERY_HOST)
@@ -117,10 +116,10 @@ def _find_replayed_snapshot(step: Step, sha256: str, cluster_id: str) -> Result:
 def _replay_wal(step: Step, choice: Choice, listing: str) -> Result:
     """Replays a WAL on a copy of the backup, and describes the new snapshot. `listing` is appended to its notes."""
     run = step.run
-    used_wal, file, verified_index = wal.replay(step, choice)
-    description = restore_source.describe_on_host(step, file, run.snapshot["snapshot"]["path"])
+    used_wal, file, result = wal.replay(step, choice)
+    description = restore_source.description_of(step, result, file, run.snapshot["snapshot"]["path"])
     step.require(earlier_restores.check_unrecorded(run, used_wal, description["snapshot"]["revision"], BUMP))
-    verification = replay.verification_text(run, choice.last_index, verified_index)
+    verification = replay.verification_text(run, choice.last_index, result["verified_index"])
     return _replay_result(
         run, description, replay.plan_text(run, choice, used_wal, verification) + listing, verification
     )
@@ -158,5 +157,5 @@ def save_calls(run: Run) -> list[Call]:
         return []
     names = ("size", "sha256", "revision", "cluster_id", "taken_at", "members")
     record = {name: dict(run.snapshot["snapshot"])[name] for name in names}
-    args = {"path": run.desired["snapshot_copy"], "directory": run.options["backup_host_dir"]}
+    args = {"path": run.desired["snapshot_copy"], "is_temporary": True, "directory": run.options["backup_host_dir"]}
     return [Call("member_backups", {"state": "stored", **args, "record": {**record, "replay": replayed["origin"]}})]

@@ -16,15 +16,17 @@ from ...module_utils._core.role.clients.root_password import is_reset_confirmed
 from ...module_utils._core.role.data import earlier_restores, restoration, revision
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import host_prerequisites
-from ...module_utils._core.role.run.group import first_host
+from ...module_utils._core.role.run.group import first_host, query_host
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
+from ...module_utils._core.state.hosts import DATA
 from ...module_utils._operations.host.atomic import replace_file
 from ...module_utils._operations.restore.restore_records import record_file
+from .. import _leases
 from .._action import Result
 from .._scope import CLIENT, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
-from . import drift, members, plan, replay
+from . import backup, drift, members, plan, replay
 from .change import data_paths
 from .snapshot_files import copy_call, snapshot_limits
 
@@ -48,6 +50,7 @@ def _stage_call(run: Run) -> Call:
     args = {
         "state": "staged",
         "snapshot": run.desired["snapshot_copy"],
+        "verified_sha256": run.snapshot["snapshot"]["sha256"],
         "name": run.member_name,
         "initial_cluster": {host["name"]: host["peer_urls"] for host in run.hosts},
         "initial_cluster_token": plan.cluster_token(run),
@@ -77,17 +80,44 @@ def require_space(step: Step, needed: int) -> None:
     step.require(host_prerequisites.check_disk_space(step.run, directory, needed, step.free_bytes(directory)))
 
 
+def _size_of_copy(step: Step) -> int | None:
+    """Returns the size of the host's copy of a snapshot, or None if it has none."""
+    args = {"path": step.run.desired["snapshot_copy"], "get_checksum": False}
+    return t.cast("int | None", step.call(Call("ansible.legacy.stat", args))["stat"].get("size"))
+
+
+def _copy_snapshot(step: Step, old_size: int | None) -> None:
+    """Copies the snapshot to the host, if that also has room for the restored data. An old copy may be reused."""
+    require_space(step, host_prerequisites.restore_bytes(step.run, old_size))
+    with step.secret():
+        step.call(copy_call(step.run, may_have_copy=old_size is not None))
+
+
+@writes(EACH_HOST)
+def back_up_or_copy(step: Step) -> Result:
+    """Takes the backup on one host, while the others get the snapshot. `backup_host` has the backup's result."""
+    run = step.run
+    result = {"backup_host": query_host(run)}
+    if step.host == query_host(run):
+        return {**backup.take(step), **result}
+    step.when(run.observed["host"]["data_dir"]["state"] == DATA, "the host has a data directory", keep=result)
+    # If the backup fails, this run's copy is deleted. An interrupted restore may still need its own.
+    step.when(_size_of_copy(step) is None, "no earlier run has left a snapshot", keep=result)
+    _leases.update(step.host, unused_snapshot=run.desired["snapshot_copy"])
+    _copy_snapshot(step, None)
+    return result
+
+
 @writes(EACH_HOST)
 def stage(step: Step) -> Result:
-    """Copies the snapshot to the host, restores it beside the live data, and checks that it can be activated."""
+    """Copies the snapshot to the host if needed, rehearses its restore, and restores it beside the live data."""
     run = step.run
-    path = run.desired["snapshot_copy"]
-    copy = step.call(Call("ansible.legacy.stat", {"path": path, "get_checksum": False}))["stat"]
-    require_space(step, host_prerequisites.restore_bytes(run, copy.get("size")))
-    with step.secret():
-        step.call(copy_call(run, may_have_copy="size" in copy))
+    held = _leases.find(step.host)
+    if held and held.unused_snapshot:
+        _leases.update(step.host, unused_snapshot="")
+    else:
+        _copy_snapshot(step, _size_of_copy(step))
     staged = step.call(_stage_call(run))
-    step.probe(_activation_call(run, t.cast(Restored, staged)))
     step.calls(*replay.save_calls(run))
     return staged
 

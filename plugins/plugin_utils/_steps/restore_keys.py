@@ -75,9 +75,9 @@ def plan(step: Step) -> Result:
         if isinstance(choice, Refusal):
             step.refuse(choice)
         step.show(replay.archive_text(run, choice))
-        _used_wal, source, verified_index = wal.replay(step, choice)
+        _used_wal, source, replayed = wal.replay(step, choice)
         last_index = choice.last_index
-        verification = replay.verification_text(run, last_index, verified_index)
+        verification = replay.verification_text(run, last_index, replayed["verified_index"])
     has_other_history = isinstance(later_writes, wal.Unusable) and later_writes.has_other_history
     if bundle and not has_other_history:
         has_other_history = wal.has_other_history(step)

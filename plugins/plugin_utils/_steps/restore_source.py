@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import typing as t
 from pathlib import Path
@@ -22,7 +23,7 @@ from ...module_utils._operations.backup.catalog import build_listing, is_replaye
 from ...module_utils._operations.backup.encrypted import decrypt_into
 from ...module_utils._operations.backup.snapshot_input import open_snapshot, refusals_naming
 from ...module_utils._operations.backup.snapshot_records import SUFFIX, record_warnings, snapshot_data
-from ...module_utils._operations.backup.verification import path_error
+from ...module_utils._operations.backup.verification import path_error, read_snapshot
 from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.restore.contents import read_contents
 from .. import _plaintext
@@ -125,7 +126,8 @@ def _select_from(step: Step, location: Location) -> Result:
         selected = _search_directory(step, location)
         file = selected.snapshot.path
         snapshot = snapshot_data(selected.snapshot._replace(path=selected.path))
-        contents = restore_plan.describe_contents(step, snapshot, read_contents(file, file), file)
+        database = read_contents(file, file, selected.snapshot.key_count)
+        contents = restore_plan.describe_contents(step, snapshot, database, file)
     except OSError as error:
         raise path_error(location.directory, error) from error
     selection: SelectionData = {
@@ -166,16 +168,14 @@ def _fetch_with_record(step: Step, on_host: HostFile, original: FoundFile) -> st
 
 def _describe_on_controller(step: Step, file: str, path: str) -> Result:
     """Verifies a snapshot file on the controller, and returns its description. Results and messages call it `path`."""
-    with progress(lambda: f"Verifying {path}"), refusals_naming(file, path), open_snapshot(
-        file, **snapshot_limits(step.run)
-    ) as plain:
+    read = functools.partial(read_snapshot, counts_keys=True)
+    opened = open_snapshot(file, **snapshot_limits(step.run), read=read)
+    with progress(lambda: f"Verifying {path}"), refusals_naming(file, path), opened as plain:
         for warning in record_warnings(plain):
             step.warn(warning.replace(file, path))
         snapshot = snapshot_data(plain._replace(path=path))
-        return {
-            "snapshot": snapshot,
-            **restore_plan.describe_contents(step, snapshot, read_contents(file, plain.path), file),
-        }
+        database = read_contents(file, plain.path, plain.key_count)
+        return {"snapshot": snapshot, **restore_plan.describe_contents(step, snapshot, database, file)}
 
 
 def describe_on_host(step: Step, file: HostFile, path: str, required: bool = True) -> Result:
@@ -188,5 +188,10 @@ def describe_on_host(step: Step, file: HostFile, path: str, required: bool = Tru
         result = step.call(Call("member_backups", args, required=required, host=file["host"]))
     if not result.get("snapshot"):
         return {}
+    return description_of(step, result, file, path)
+
+
+def description_of(step: Step, result: Result, file: HostFile, path: str) -> Result:
+    """Returns the description of a host's snapshot under the name `path`, from the module that verified it."""
     snapshot = {**result["snapshot"], "path": path}
     return {"snapshot": snapshot, **restore_plan.describe_contents(step, snapshot, result["contents"], "", file)}

@@ -98,8 +98,7 @@ def copy_call(run: Run, may_have_copy: bool = True) -> Call:
     target = run.desired["snapshot_copy"]
     if on_host and on_host["host"] == run.host:
         source = {"path": on_host["path"], "is_temporary": on_host["is_temporary"]}
-        sha256 = run.snapshot["snapshot"]["sha256"]
-        return Call("member_backups", {"state": "placed", **source, "sha256": sha256, "target": target})
+        return Call("member_backups", {"state": "placed", **source, "target": target})
     permissions = {"owner": "root", "group": "root", "mode": "0600"}
     return Call("host_copy", {"src": contents["file"], "dest": target, **permissions, "compare": may_have_copy})
 

@@ -19,6 +19,7 @@ from ...module_utils._core.records.cluster import MemberProgress
 from ...module_utils._core.records.keys import SearchData
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import REPLAY_DIFFERS, WAL_MISMATCH, Refusal
+from ...module_utils._core.role.data import quota
 from ...module_utils._core.role.data.replay import choose_logs, member_checkpoints, needs_status, preferring_archive
 from ...module_utils._core.role.run.host_prerequisites import missing_binary
 from ...module_utils._formats.bbolt.key_history import HistorySample
@@ -39,11 +40,14 @@ class Unusable(t.NamedTuple):
 
 
 class Replayed(t.NamedTuple):
-    """The WAL that was replayed, the resulting snapshot on its host, and the last entry that was verified."""
+    """The WAL that was replayed, the resulting snapshot on its host, and the result of member_replay.
+
+    The latter has the hash of the root password, and must not become a task's result.
+    """
 
     used: Candidate
     file: HostFile
-    verified_index: int
+    result: Result
 
 
 def unusable(refusal: Refusal, has_other_history: bool = False) -> Unusable:
@@ -81,7 +85,7 @@ def replay(step: Step, choice: Choice) -> Replayed:
     if isinstance(used, Unusable):
         raise End(used.result)
     candidate, result = used
-    return Replayed(candidate, snapshot_files.track_staged_file(step, candidate.host, result), result["verified_index"])
+    return Replayed(candidate, snapshot_files.track_staged_file(step, candidate.host, result), result)
 
 
 def _first_usable(
@@ -155,7 +159,10 @@ def _replay_candidate(
     sha256 = run.snapshot["snapshot"]["sha256"]
     args.update(state="applied", sha256=sha256, only_keys=run.operation.copies_keys, keep_staged=True)
     args.update(checkpoints=member_checkpoints(choice, candidate, members), accept=run.options["accept"])
-    result = step.call(Call("member_replay", args, required=False, host=candidate.host))
+    if not run.operation.copies_keys:
+        args["harmless_size"] = quota.harmless_size(step.run)
+    with step.secret():
+        result = step.call(Call("member_replay", args, required=False, host=candidate.host))
     if result.get("refusal", {}).get("code") == REPLAY_DIFFERS:
         # Another member may agree with the replay, but this one has acknowledged writes too.
         raise End(result)

@@ -112,7 +112,7 @@ def search_to_end(cluster, backup, patterns=()):
     return search(backup, cluster[choice.candidates[0].host], choice.last_index, patterns)
 
 
-def replay(cluster, backup, member, last_index, only_keys=False):
+def replay(cluster, backup, member, last_index, only_keys=False, **options):
     """Returns the run, and the path of its result."""
     result = backup.with_name(f"{backup.stem}-{member.name}-{last_index}.db")
     arguments = {
@@ -124,15 +124,16 @@ def replay(cluster, backup, member, last_index, only_keys=False):
         "last_index": last_index,
         "only_keys": only_keys,
         "program": str(releases.find(cluster.version).etcd),
+        **options,
     }
     run = run_main("member_replay", arguments, check_mode=True)
     assert list(backup.parent.glob("*.work")) == []
     return run, result
 
 
-def replay_to_end(cluster, backup, members):
+def replay_to_end(cluster, backup, members, **options):
     choice = choose(backup, members)
-    return replay(cluster, backup, cluster[choice.candidates[0].host], choice.last_index)
+    return replay(cluster, backup, cluster[choice.candidates[0].host], choice.last_index, **options)
 
 
 def zero_database(member):

@@ -42,12 +42,31 @@ def test_a_replayed_backup_has_only_its_current_keys(version, ends_with_compacti
             cluster.etcdctl("compaction", "--physical", str(cluster.revision()))
         expected = save(cluster, tmp_path / "expected.db")
 
-        run, result = replay_to_end(cluster, backup, cluster.members)
+        run, result = replay_to_end(cluster, backup, cluster.members, harmless_size=2**30)
 
     assert not run.json.get("warnings")
     assert contents(result) == contents(expected)
     assert result.stat().st_size < 1.5 * LIVE_BYTES < expected.stat().st_size
     assert read_database_file(str(result)).members == read_database_file(str(backup)).members
+
+
+@pytest.mark.parametrize("version", one_of_each_minor("3.4"))
+def test_a_few_free_pages_are_dropped_only_near_the_quota(version, tmp_path):
+    with Cluster(1, version=version) as cluster:
+        put_many(cluster, "key", 20 * KEYS, VALUE)
+        backup = save(cluster, tmp_path / "backup.db")
+        cluster.etcdctl("del", "key0")
+        expected = save(cluster, tmp_path / "expected.db")
+        sizes = []
+        for harmless_size in (0, 2**30):
+            run, result = replay_to_end(cluster, backup, cluster.members, harmless_size=harmless_size)
+            snapshot = read_snapshot(str(result))
+            assert (contents(result), run["contents"]["key_count"]) == (contents(expected), 20 * KEYS - 1)
+            assert (snapshot.compacted_revision, run.json.get("warnings")) == (snapshot.revision, None)
+            sizes.append(snapshot.size)
+            result.unlink()
+
+    assert sizes[0] < sizes[1]
 
 
 @pytest.mark.parametrize("version", one_of_each_minor("3.4"))

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.pas
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import snapshot_data
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.restore_records import (
+    describe_earlier_restores,
     read_records,
     record_file,
 )
@@ -81,17 +82,12 @@ def test_a_host_reports_its_earlier_restores_after_the_result_was_deleted(stored
     result = only_backup(stored, "n1")
     os.unlink(result.path)
     (tmp_path / "revision").write_text("1000000005\n")
-    params = {
-        "state": "restored",
-        "directory": os.path.dirname(result.path),
-        "records_dir": str(stored / "restores"),
-        "revision_file": str(tmp_path / "revision"),
-    }
+    paths = str(stored / "restores"), os.path.dirname(result.path), str(tmp_path / "revision")
     known = {
         "sha256": result.record.sha256,
         "replay": {"sha256": only_backup(stored, "n2").record.sha256, "until": "8"},
     }
-    assert member_backups._run_operation(params, check_mode=True)["earlier"] == {
+    assert describe_earlier_restores(*paths)[0] == {
         "records": [{"cluster_id": "8a8f1b6a3b2a5d1c", "last_index": 0, **known}],
         "saved": [{"path": result.path, **known}],
         "initial_revision": 1000000005,
@@ -115,6 +111,7 @@ def test_a_new_replay_result_is_saved_once_and_not_under_the_name_of_its_backup(
     members = only_backup(stored, "n2").record.members
     record = {**snapshot_data(read_snapshot(result.path)._replace(members=members)), "replay": result.record.replay}
     params = {"state": "stored", "path": record.pop("path"), "directory": str(tmp_path / "new"), "record": record}
+    params["is_temporary"] = False
     changes = [member_backups._run_operation(params, check_mode)["changed"] for check_mode in (True, False, False)]
     (saved,) = catalog.all_backups(params["directory"])
     assert changes == [True, True, False]

@@ -22,7 +22,7 @@ class Snapshot(t.NamedTuple):
 
     `sha256` covers the whole file. `keys` counts every revision of a key. `hash` is etcd's KV hash at `revision`,
     compacted up to `compacted_revision`. `member` names the source member. `taken_at` is a timestamp such as
-    2026-12-18T02:00:00Z.
+    2026-12-18T02:00:00Z. `key_count` is the number of keys that a client would read, if they were counted.
     """
 
     path: str
@@ -39,6 +39,7 @@ class Snapshot(t.NamedTuple):
     members: tuple[Member, ...] | None = None
     authentication: bool | None = None
     taken_at: str | None = None
+    key_count: int | None = None
 
 
 class Source(t.NamedTuple):

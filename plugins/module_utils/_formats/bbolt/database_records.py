@@ -59,15 +59,29 @@ _BUCKETS = _REQUIRED_BUCKETS.union(
 )
 
 
-def verify_database(read_at: ReadAt) -> Summary:
-    """Checks every page and record in one pass. Raises InvalidDatabase and DamagedPage."""
-    summary = walk(read_at, _CHECKS)
+def verify_database(read_at: ReadAt, visit: RecordCheck | None = None) -> Summary:
+    """Checks every page and record in one pass. Raises InvalidDatabase and DamagedPage.
+
+    `visit` gets each valid record of the `key` bucket.
+    """
+    checks = dict(_CHECKS)
+    if visit:
+        checks[b"key"] = _check_and_visit(visit)
+    summary = walk(read_at, checks)
     # An unknown bucket in place of a known one is a damaged name. etcd would start without that bucket's records.
     expected = _REQUIRED_BUCKETS if summary.buckets <= _BUCKETS else _BUCKETS
     missing = expected - summary.buckets
     if missing:
         raise DamagedPage(f"bucket {min(missing).decode()!r} is missing")
     return summary
+
+
+def _check_and_visit(visit: RecordCheck) -> RecordCheck:
+    def check(key: bytes, content: Content, start: int, end: int) -> None:
+        _check_revision(key, content, start, end)
+        visit(key, content, start, end)
+
+    return check
 
 
 def _check_revision(key: bytes, content: Content, start: int, end: int) -> None:

@@ -25,11 +25,9 @@ _MAX_PREFIX_SIZE = 6
 
 def count_keys(read_at: ReadAt) -> int:
     """Returns the number of keys that exist at the database's last revision. Raises InvalidDatabase and DamagedPage."""
-    meta = dict(Database(read_at).items(b"meta"))
-    scheduled, finished = (meta.get(name, b"") for name in (b"scheduledCompactRev", b"finishedCompactRev"))
-    counter = _Counter(max(scheduled, finished)[:_MAIN_REVISION_SIZE], is_compacting=scheduled > finished)
+    counter = KeyCounter(read_at)
     walk(read_at, {b"key": counter.add})
-    return counter.count + len(counter.hashes)
+    return counter.total
 
 
 class Version(t.NamedTuple):
@@ -63,17 +61,22 @@ def _read_key(content: Content, start: int) -> bytes:
     return content[start + offset : start + offset + size]
 
 
-class _Counter:
-    """A counter of the keys that exist after the records of the `key` bucket.
+class KeyCounter:
+    """A counter of the keys that exist after the records of the `key` bucket."""
 
-    The total is `count` plus the number of `hashes`, which track the keys that an unfinished compaction covers.
-    """
+    def __init__(self, read_at: ReadAt) -> None:
+        """Reads how far the database is compacted. Raises InvalidDatabase and DamagedPage."""
+        meta = dict(Database(read_at).items(b"meta"))
+        scheduled, finished = (meta.get(name, b"") for name in (b"scheduledCompactRev", b"finishedCompactRev"))
+        self._compacted = max(scheduled, finished)[:_MAIN_REVISION_SIZE]
+        self._is_compacting = scheduled > finished
+        self._count = 0
+        # The keys that an unfinished compaction covers.
+        self._hashes: set[int] = set()
 
-    def __init__(self, compacted: bytes, is_compacting: bool) -> None:
-        self._compacted = compacted
-        self._is_compacting = is_compacting
-        self.count = 0
-        self.hashes: set[int] = set()
+    @property
+    def total(self) -> int:
+        return self._count + len(self._hashes)
 
     def add(self, revision: bytes, content: Content, start: int, end: int) -> None:
         """Counts the put or deletion at `content[start:end]`. Records must be added the oldest first."""
@@ -83,15 +86,15 @@ class _Counter:
         is_deletion = len(revision) == _TOMBSTONE_SIZE
         if revision[:_MAIN_REVISION_SIZE] > self._compacted:
             if is_deletion:
-                self.count -= 1
+                self._count -= 1
             elif creates_key(content, start, end):
-                self.count += 1
+                self._count += 1
         elif self._is_compacting:
             # Until the compaction is finished, a key may have any number of records.
             key_hash = hash(_read_key(content, start))
             if is_deletion:
-                self.hashes.discard(key_hash)
+                self._hashes.discard(key_hash)
             else:
-                self.hashes.add(key_hash)
+                self._hashes.add(key_hash)
         elif not is_deletion:
-            self.count += 1
+            self._count += 1

@@ -223,7 +223,7 @@ def _verify_backup(backup: Series, cluster_id: str, directory: str, identity: Id
     path = backup.backup
     plain = decrypt_into(path, directory, identity) if is_encrypted(path) else path
     with refusals_naming(plain, path):
-        snapshot = read_snapshot(plain)
+        snapshot = read_snapshot(plain, counts_keys=True)
     return snapshot._replace(cluster_id=snapshot.cluster_id or cluster_id or None, taken_at=utc_text(backup.taken_at))
 
 

@@ -35,12 +35,12 @@ from .snapshot_records import (
     time_text,
     write_record,
 )
-from .verification import path_error, read_snapshot
+from .verification import path_error, read_copy
 
 # The name of a snapshot during its transfer.
 STAGING_NAME = "etcd-backup.db"
 _STAGING_PREFIX = ".arriving-"
-_METADATA_FIELDS = ("hash", "cluster_id", "member", "taken_at")
+_METADATA_FIELDS = ("keys", "hash", "cluster_id", "member", "taken_at")
 
 
 @contextlib.contextmanager
@@ -98,9 +98,9 @@ def staging_path(directory: str) -> str:
 
 
 def verify_fetched(fetched: str, metadata: t.Mapping[str, t.Any]) -> Snapshot:
-    """Verifies a fetched snapshot, and adds the `metadata` from its host. Raises Refused, OSError."""
+    """Requires a fetched file to be the snapshot that its host has verified and described. Raises Refused, OSError."""
     os.chmod(fetched, 0o600)
-    return read_snapshot(fetched)._replace(**{name: metadata[name] for name in _METADATA_FIELDS})
+    return read_copy(fetched, metadata["sha256"])._replace(**{name: metadata[name] for name in _METADATA_FIELDS})
 
 
 def store_snapshot(

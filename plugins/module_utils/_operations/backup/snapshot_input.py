@@ -31,12 +31,16 @@ _RESERVE_BYTES = 128_000_000
 
 @contextlib.contextmanager
 def open_snapshot(
-    path: str, directory: str | None = None, max_size: int | None = None, skip_hash_check: bool = False
+    path: str,
+    directory: str | None = None,
+    max_size: int | None = None,
+    skip_hash_check: bool = False,
+    read: t.Callable[[str], Snapshot] = read_snapshot,
 ) -> t.Iterator[Snapshot]:
     """Yields a verified snapshot for a file that is a snapshot, an archive with one, or a copied database.
 
     The snapshot's path is `path`, or a temporary file below `directory`. `max_size` limits the unpacked size, and
-    `skip_hash_check` accepts a database without a checksum. Raises Refused.
+    `skip_hash_check` accepts a database without a checksum. `read` verifies the plain file. Raises Refused.
     """
     with contextlib.ExitStack() as stack:
         plain = path
@@ -49,7 +53,7 @@ def open_snapshot(
                 if _lacks_checksum(plain, path, skip_hash_check):
                     append_checksum(plain)
             with refusals_naming(plain, path):
-                snapshot = read_snapshot(plain)
+                snapshot = read(plain)
         except NoSpace as error:
             raise Refused(restore_checks.no_scratch_space(f"unpack {path}", str(error))) from error
         except OSError as error:

@@ -83,7 +83,9 @@ def snapshot_data(snapshot: Snapshot) -> dict[str, t.Any]:
             }
             for member in snapshot.members
         ]
-    return {**snapshot._asdict(), "members": members}
+    fields = {**snapshot._asdict(), "members": members}
+    del fields["key_count"]
+    return fields
 
 
 def time_text(seconds: float) -> str:

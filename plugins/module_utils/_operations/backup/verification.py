@@ -17,6 +17,7 @@ from ..._formats.bbolt.database import InvalidDatabase, Meta, newest_meta
 from ..._formats.bbolt.database_content import read_content
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.bbolt.database_records import verify_database
+from ..._formats.bbolt.key_count import KeyCounter
 from ..cluster.exceptions import Refused
 from ..data.offline import to_members
 from ..host.digest import file_digest
@@ -39,7 +40,7 @@ class DamagedDatabase(Refused):
         self.problem = problem
 
 
-def read_snapshot(path: str) -> Snapshot:
+def read_snapshot(path: str, counts_keys: bool = False) -> Snapshot:
     """Verifies the checksum and every page and record of a snapshot file. Raises Refused."""
     try:
         with open(path, "rb") as file, ThreadPoolExecutor(1) as worker:
@@ -47,7 +48,7 @@ def read_snapshot(path: str) -> Snapshot:
             _require_checksum(path, size, _read_meta(path, file.fileno(), size))
             hashing = worker.submit(_verify_checksum, path, file, size)
             try:
-                snapshot = _verify_and_describe(path, file.fileno())
+                snapshot = _verify_and_describe(path, file.fileno(), counts_keys)
             finally:
                 # A wrong checksum takes precedence: then the file was damaged later, and the member is not at fault.
                 checksum = hashing.result()
@@ -58,23 +59,48 @@ def read_snapshot(path: str) -> Snapshot:
         raise path_error(path, error) from error
 
 
-def verify_checksum(path: str) -> None:
-    """Verifies only the checksum of a snapshot file. Raises Refused and OSError."""
+def read_copy(path: str, sha256: str) -> Snapshot:
+    """Describes a copy of a verified snapshot that has this SHA-256, without `keys`. Raises Refused.
+
+    Equal bytes have equal pages, so only the checksums are verified.
+    """
+    try:
+        if verify_checksum(path) != sha256:
+            raise Refused(snapshot_refusals.damaged(path, f"it is not the verified snapshot with the SHA-256 {sha256}"))
+        with open(path, "rb") as file:
+            return _with_record(_describe(path, file.fileno())._replace(sha256=sha256))
+    except FileNotFoundError as error:
+        raise Refused(snapshot_refusals.missing(path)) from error
+    except OSError as error:
+        raise path_error(path, error) from error
+
+
+def verify_checksum(path: str) -> str:
+    """Verifies only the checksum of a snapshot file, and returns the file's SHA-256. Raises Refused and OSError."""
     with open(path, "rb") as file:
         size = os.fstat(file.fileno()).st_size
         _require_checksum(path, size, _read_meta(path, file.fileno(), size))
-        _verify_checksum(path, file, size)
+        return _verify_checksum(path, file, size)
 
 
-def verify_contents(path: str, descriptor: int, checksum: str) -> Snapshot:
+def verify_contents(path: str, descriptor: int, checksum: str, counts_keys: bool = False) -> Snapshot:
     """Verifies every page and record of a snapshot whose checksum is known to be correct. Raises Refused."""
-    return _with_record(_verify_and_describe(path, descriptor)._replace(sha256=checksum))
+    return _with_record(_verify_and_describe(path, descriptor, counts_keys)._replace(sha256=checksum))
 
 
-def _verify_and_describe(path: str, descriptor: int) -> Snapshot:
+def _verify_and_describe(path: str, descriptor: int, counts_keys: bool) -> Snapshot:
     """Verifies the database in an open snapshot file, and describes it without a SHA-256. Raises DamagedDatabase."""
     try:
-        keys = verify_database(_reader(descriptor)).keys
+        counter = KeyCounter(_reader(descriptor)) if counts_keys else None
+        keys = verify_database(_reader(descriptor), counter.add if counter else None).keys
+    except (InvalidDatabase, DamagedPage) as error:
+        raise damaged_at_source(path, str(error)) from error
+    return _describe(path, descriptor)._replace(keys=keys, key_count=counter.total if counter else None)
+
+
+def _describe(path: str, descriptor: int) -> Snapshot:
+    """Describes an open snapshot file by the metadata in its database. Raises DamagedDatabase."""
+    try:
         content = read_content(_reader(descriptor))
     except (InvalidDatabase, DamagedPage) as error:
         raise damaged_at_source(path, str(error)) from error
@@ -86,7 +112,6 @@ def _verify_and_describe(path: str, descriptor: int) -> Snapshot:
         sha256="",
         revision=content.revision,
         compacted_revision=content.compacted_revision,
-        keys=keys,
         cluster_version=content.cluster_version,
         storage_version=content.storage_version,
         members=to_members(content.members),

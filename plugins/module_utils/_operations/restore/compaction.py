@@ -17,6 +17,7 @@ import typing as t
 from pathlib import Path
 
 from ..._client import rpcs
+from ..._core.backup.point_in_time import needs_defragmentation
 from ..._formats.raft.bootstrap_files import WAL_NAME, initial_wal, new_cluster
 from ..backup.disk_space import require_disk_space
 from ..cluster.exceptions import Refused
@@ -33,17 +34,18 @@ _SCHEDULED = b"scheduledCompactRev"
 _FINISHED = b"finishedCompactRev"
 
 
-def compact_database(path: str, revision: int, program: str, seconds: float) -> list[str]:
+def compact_database(path: str, revision: int, program: str, seconds: float, harmless_size: int = 0) -> list[str]:
     """Drops a database's history before `revision` and its free pages, using the etcd binary `program`.
 
-    Changes nothing else. If etcd fails, returns a warning instead of raising: the database stays valid, and may be the
-    only way out of an outage. Raises OSError.
+    A database of up to `harmless_size` bytes keeps its free pages if they are few. Changes nothing else. If etcd fails,
+    returns a warning instead of raising: the database stays valid, and may be the only way out of an outage. Raises
+    OSError.
     """
     try:
         # A defragmentation writes a second file, and a member may use the same disk.
         require_disk_space(path, os.path.getsize(path) + 2 * WAL_SEGMENT_BYTES)
         with _other_buckets_hidden(path), _in_temporary_data_dir(path) as data_dir:
-            _run_etcd(program, data_dir, revision, time.monotonic() + seconds)
+            _run_etcd(program, data_dir, revision, time.monotonic() + seconds, harmless_size)
     except Refused as refused:
         cause = refused.refusal.message
     except (NotStarted, NotReady) as error:
@@ -95,7 +97,7 @@ def _in_temporary_data_dir(path: str) -> t.Iterator[str]:
         shutil.rmtree(work, ignore_errors=True)
 
 
-def _run_etcd(program: str, data_dir: str, revision: int, deadline: float) -> None:
+def _run_etcd(program: str, data_dir: str, revision: int, deadline: float, harmless_size: int) -> None:
     """Starts etcd on the data directory, compacts up to `revision` and defragments. Raises NotStarted and NotReady."""
     work = os.path.dirname(data_dir)
     content = read_database(data_dir)
@@ -105,7 +107,9 @@ def _run_etcd(program: str, data_dir: str, revision: int, deadline: float) -> No
             await_read(etcd, work, revision, deadline)
             if not is_compacted:
                 send_request(work, rpcs.COMPACT, {"revision": revision, "physical": True}, deadline)
-            # A defragmentation commits the database, so etcd needs no clean stop.
-            send_request(work, rpcs.DEFRAGMENT, {}, deadline)
+            # A physical compaction and a defragmentation commit the database, so etcd needs no clean stop.
+            status = send_request(work, rpcs.STATUS, {}, deadline)
+            if needs_defragmentation(status["dbSize"], status["dbSizeInUse"], harmless_size):
+                send_request(work, rpcs.DEFRAGMENT, {}, deadline)
         except (NotReady, RequestFailed) as error:
             raise NotReady(f"{error}; its log: {logged_cause(etcd)}") from error

@@ -12,6 +12,7 @@ import typing as t
 
 from ..._client.errors import EtcdError
 from ..._core.backup.point_in_time import replay_differs
+from ..._core.backup.snapshots import Snapshot
 from ..._core.refusals.refusal import REPLAY_DIFFERS
 from ..backup.staging import require_room
 from ..cluster.exceptions import Refused
@@ -24,10 +25,14 @@ from .replay_source import Source
 
 
 class Replayed(t.NamedTuple):
-    """The outcome of a replay. `verified_index` is the last entry after which it was equal to the original."""
+    """The outcome of a replay. `verified_index` is the last entry after which it was equal to the original.
+
+    `snapshot` describes the result, once it has become a verified snapshot.
+    """
 
     verified_index: int
     warnings: list[str]
+    snapshot: Snapshot | None = None
 
 
 class ComparedReplay:

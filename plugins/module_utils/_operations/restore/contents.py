@@ -8,10 +8,10 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ..._core.backup.snapshots import Snapshot
 from ..._formats.bbolt.database_content import read_content
-from ..backup.snapshot_records import time_text
+from ..backup.snapshot_records import snapshot_data, time_text
 from ..data.database_file import open_database
-from ..data.member_data import stored_key_count
 from .root_password import read_root_hash
 
 
@@ -29,7 +29,7 @@ class Contents(t.TypedDict):
     root_hash: str | None
 
 
-def read_contents(file: str, unpacked: str) -> Contents:
+def read_contents(file: str, unpacked: str, key_count: int | None) -> Contents:
     """Describes the snapshot `unpacked`, with the modification time of the original `file`. Raises OSError."""
     with open_database(unpacked) as (read_at, _size, _in_use):
         database = read_content(read_at)
@@ -38,6 +38,12 @@ def read_contents(file: str, unpacked: str) -> Contents:
         "modified": time_text(os.path.getmtime(file)),
         "raft_index": database.consistent_index or 0,
         "database_size": database.size,
-        "key_count": stored_key_count(unpacked),
+        "key_count": key_count,
         "root_hash": None if root_hash is None else root_hash.hex(),
     }
+
+
+def describe_snapshot(snapshot: Snapshot) -> dict[str, t.Any]:
+    """Returns `snapshot` and `contents` for a module's result. The snapshot's keys must be counted. Raises OSError."""
+    contents = read_contents(snapshot.path, snapshot.path, snapshot.key_count)
+    return {"snapshot": snapshot_data(snapshot), "contents": contents}

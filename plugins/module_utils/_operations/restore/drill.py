@@ -27,9 +27,7 @@ from ..archive.bundle import increments_in
 from ..backup.backups import staged_replacement
 from ..backup.snapshot_records import read_record, write_record
 from ..backup.staging import copy_privately
-from ..backup.verification import read_snapshot
 from ..cluster.exceptions import Refused
-from ..data.member_data import stored_key_count
 from ..host.programs import binary_version, search_path
 from .point_in_time import Request, replay_backup
 from .rehearsal import rehearse
@@ -88,7 +86,7 @@ def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Se
     copy_privately(backup.path, path, may_link=backup.path != selected.path)
     archived = Archived(selected.bundle, archive["last_index"], archive["last_digest"]) if archive["count"] else None
     replayed = replay_backup(path, Request(Source(None, archived), last_index, binary.path, accept=accept))
-    snapshot = read_snapshot(path)._replace(cluster_id=backup.cluster_id, taken_at=backup.taken_at)
+    snapshot = t.cast(Snapshot, replayed.snapshot)._replace(cluster_id=backup.cluster_id, taken_at=backup.taken_at)
     rehearse(snapshot, binary.path, directory)
     headers = [increment.header for increment in increments_in(selected.bundle)] if archived else []
     used = [header for header in headers if header.first <= last_index]
@@ -100,7 +98,7 @@ def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Se
         "last_index": last_index,
         "verified_index": replayed.verified_index,
         "revision": snapshot.revision,
-        "key_count": stored_key_count(path),
+        "key_count": snapshot.key_count,
         "ends_at": utc_text(ends_at),
         "age": int(time.time() - ends_at),
     }

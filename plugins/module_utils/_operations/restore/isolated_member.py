@@ -90,6 +90,8 @@ def isolated_environment(data_dir: str) -> dict[str, str]:
         "ETCD_HEARTBEAT_INTERVAL": "10",
         "ETCD_ELECTION_TIMEOUT": "100",
         "ETCD_ENABLE_GRPC_GATEWAY": "false",
+        # The data is temporary. Whoever keeps the database flushes it.
+        "ETCD_UNSAFE_NO_FSYNC": "true",
         "ETCD_LOGGER": "zap",
         "ETCD_LOG_LEVEL": "warn",
         # Lift the limits, so that every entry that the cluster accepted can be replayed.

@@ -16,8 +16,10 @@ import typing as t
 from ..._core.backup import point_in_time
 from ..._core.backup.backups import backup_seconds
 from ..._core.backup.checkpoints import Checkpoint, recreates_a_key
+from ..._core.backup.snapshots import Snapshot
 from ..._formats.bbolt.key_count import count_keys
 from ..backup.snapshot_input import append_checksum
+from ..backup.verification import verify_contents
 from ..cluster.exceptions import Refused
 from ..data.checkpoints import read_changes, read_checkpoint
 from ..data.database_file import open_database
@@ -33,7 +35,7 @@ class Request(t.NamedTuple):
     """A replay to perform: the source of the entries, the last entry to apply, and the etcd binary.
 
     `members` has the checkpoints of the members' databases, by host. With `only_keys`, nothing but keys will be read
-    from the result, so it needs no compaction and no checksum.
+    from the result, so it needs no compaction and no checksum. `harmless_size` is as in `compact_database`.
     """
 
     source: Source
@@ -42,6 +44,7 @@ class Request(t.NamedTuple):
     only_keys: bool = False
     members: t.Mapping[str, Checkpoint] = types.MappingProxyType({})
     accept: t.Sequence[str] = ()
+    harmless_size: int = 0
 
 
 def replay_backup(path: str, request: Request) -> Replayed:
@@ -63,8 +66,8 @@ def replay_backup(path: str, request: Request) -> Replayed:
         replay = ComparedReplay(request.program, request.source, original, work)
         replayed = replay.run(path, ending.raft_index, request.last_index, request.accept)
         if not request.only_keys:
-            replayed.warnings.extend(_compact(path, request))
-            append_checksum(path)
+            snapshot, warnings = _convert_to_snapshot(path, request)
+            replayed = Replayed(replayed.verified_index, [*replayed.warnings, *warnings], snapshot)
     except Unreadable as error:
         start = archived.last_index if archived else ending.raft_index
         raise Refused(point_in_time.wal_incomplete(start, request.last_index, str(error))) from error
@@ -73,20 +76,24 @@ def replay_backup(path: str, request: Request) -> Replayed:
     return replayed
 
 
-def _compact(path: str, request: Request) -> list[str]:
-    """Drops the key history from a database, as the restored cluster would at its start. Returns warnings.
+def _convert_to_snapshot(path: str, request: Request) -> tuple[Snapshot, list[str]]:
+    """Drops a database's key history, as the restored cluster would at its start, and appends a checksum.
 
-    Raises Refused if the database has other keys afterwards, unless that is accepted.
+    Returns the verified snapshot, and warnings. Raises Refused if its keys have changed, unless that is accepted.
     """
     before = _revision_and_key_count(path)
-    warnings = compact_database(path, _safe_revision(path), request.program, backup_seconds(os.path.getsize(path)))
-    after = _revision_and_key_count(path)
+    seconds = backup_seconds(os.path.getsize(path))
+    warnings = compact_database(path, _safe_revision(path), request.program, seconds, request.harmless_size)
+    checksum = append_checksum(path)
+    with open(path, "rb") as file:
+        snapshot = verify_contents(path, file.fileno(), checksum, counts_keys=True)
+    after = snapshot.revision or 0, snapshot.key_count or 0
     if after != before:
         refusal = point_in_time.compaction_differs(before, after)
         if not refusal.is_accepted(request.accept):
             raise Refused(refusal)
         warnings.append(f"{refusal.message}.")
-    return warnings
+    return snapshot, warnings
 
 
 def _safe_revision(path: str) -> int:

@@ -51,7 +51,7 @@ def rehearse(snapshot: Snapshot, binary: str, directory: str | None = None, memb
 def _start_and_read(member: NewMember, binary: str, work: str) -> None:
     """Writes the restored member below `work`, and starts etcd on it. Raises Refused unless etcd serves a read."""
     data_dir = os.path.join(work, "data")
-    write_member(member, os.path.join(data_dir, "member"), os.path.join(data_dir, "member", "wal"))
+    write_member(member, os.path.join(data_dir, "member"), os.path.join(data_dir, "member", "wal"), is_temporary=True)
     deadline = time.monotonic() + _BASE_SECONDS + _SECONDS_PER_GIB * member.snapshot.size / 1024**3
     with run_throwaway([binary], work, isolated_environment(data_dir)) as etcd:
         try:

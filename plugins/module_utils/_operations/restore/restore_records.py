@@ -10,7 +10,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ..._core.records.snapshots import RestoreRecord
+from ..._core.records.snapshots import EarlierRestores, RestoreRecord
+from ..backup.catalog import saved_replays
+from ..backup.past_revisions import restored_revision
 from ..backup.snapshot_records import parse_replay
 from ..cluster.exceptions import Refused
 from ..host.stored_format import Fields, StoredFormat, field, warning_text
@@ -42,6 +44,19 @@ def read_records(directory: str) -> tuple[list[RestoreRecord], list[str]]:
         if record:
             records.append(record)
     return records, warnings
+
+
+def describe_earlier_restores(
+    records_dir: str, backup_dir: str, revision_file: str
+) -> tuple[EarlierRestores, list[str]]:
+    """Returns what earlier restores have left on the host, and warnings. Raises OSError."""
+    records, warnings = read_records(records_dir)
+    try:
+        saved = saved_replays(backup_dir)
+    except OSError as error:
+        saved = []
+        warnings.append(f"{backup_dir} cannot be read: {error.strerror}.")
+    return {"records": records, "saved": saved, "initial_revision": restored_revision(revision_file)}, warnings
 
 
 def _parse_record(fields: Fields) -> RestoreRecord:

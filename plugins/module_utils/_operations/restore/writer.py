@@ -56,10 +56,10 @@ class NewMember(t.NamedTuple):
         return self.cluster.member(self.name).member_id, self.cluster.cluster_id
 
 
-def write_member(new_member: NewMember, member: str, wal: str) -> None:
+def write_member(new_member: NewMember, member: str, wal: str, is_temporary: bool = False) -> None:
     """Writes a restored member's database and raft snapshot below the directory `member`, and its WAL into `wal`.
 
-    The WAL is written last and marks the data as complete. Raises OSError and Refused.
+    The WAL is written last and marks the data as complete. Temporary data is not flushed. Raises OSError and Refused.
     """
     snap = os.path.join(member, "snap")
     for directory in (member, snap, wal):
@@ -67,9 +67,11 @@ def write_member(new_member: NewMember, member: str, wal: str) -> None:
     _write_database(new_member, os.path.join(snap, "db"))
     name, content = initial_snapshot(new_member.cluster)
     _write_file(os.path.join(snap, name), content)
-    flush(os.path.join(snap, "db"), os.path.join(snap, name))
+    if not is_temporary:
+        flush(os.path.join(snap, "db"), os.path.join(snap, name))
     _write_file(os.path.join(wal, WAL_NAME), initial_wal(new_member.cluster, new_member.name), WAL_SEGMENT_BYTES)
-    flush(os.path.join(wal, WAL_NAME))
+    if not is_temporary:
+        flush(os.path.join(wal, WAL_NAME))
 
 
 def _write_database(new_member: NewMember, path: str) -> None:

@@ -8,9 +8,5 @@
   register: etcd_cluster__backup_run
   run_once: true
 
-# Both names are public.
 - name: Record the backup
-  ansible.builtin.set_fact:
-    etcd_cluster_backup_result: "{{ etcd_cluster__backup_run.snapshot }}"
-    etcd_cluster__backup: "{{ etcd_cluster__backup_run.snapshot }}"
-  when: not etcd_cluster__desired.check_mode and etcd_cluster__backup_run.snapshot is defined
+  ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/record_backup.yml"

@@ -27,7 +27,7 @@
       run_once: true
 
     - name: Back up the current cluster
-      ansible.builtin.include_tasks: phases/backup.yml
+      ansible.builtin.include_tasks: restore/backup.yml
       when: etcd_cluster__plan.disposal.takes_backup
 
     - name: Install the prerequisites and stage the files

@@ -24,6 +24,7 @@ for offset in $(grep -aboE '(damaged)+' {DATA}/member/snap/db | cut -d: -f1); do
     dd if=/dev/zero of={DATA}/member/snap/db bs=1 seek=$((offset - 8)) count=8 conv=notrunc
 done
 """
+BACK_UP = "Back up the cluster"
 FAULTS = {"stopped": "systemctl stop etcd", "damaged": DAMAGE}
 
 
@@ -86,6 +87,22 @@ def test_an_older_snapshot_raises_the_revision_also_after_kills(site):
     site.kill_after("Activate the restored", "restore", "--forks=1", **restoring(site, "monday"))
     succeeds(site, "restore", **restoring(site, "monday"))
     assert compaction_seen_after(site, seen) == 2_000_000_002
+
+
+def test_a_failed_backup_leaves_no_copy_of_the_snapshot_and_stops_no_member(site):
+    variables = restoring(site, "monday", restore_again="after the backup")
+    seen = put(site, "kept")
+    tasks = site.run("restore", **{**variables, "backup_dir": str(site.folder / "monday/backups")})
+    outcomes = {task.host: (task.outcome, task.result["changed"]) for task in tasks if BACK_UP in task.name}
+    assert sorted(outcomes.values()) == [("failed", False), ("ok", True), ("ok", True)]
+    site.on_all(f"test ! -e {DATA}/restore.snapshot")
+    assert put(site, "still the same cluster") == seen + 1
+
+    site.kill_after(BACK_UP, "restore", **variables)
+    summary = succeeds(site, "restore", **variables)[-1]["summary"]
+    newest = max(site.folder.glob("backups/*.db"))
+    assert any(str(newest) in line for line in summary["changes"])
+    assert compaction_seen_after(site, seen + 1)
 
 
 @pytest.mark.parametrize("fault", FAULTS)

@@ -19,6 +19,7 @@ _MIB = 1024 * 1024
 # A restored member rewrites pages before its first client does: its members, its users, and a compaction.
 _MAX_RESERVE_BYTES = 4 * _MIB
 _RESERVE_DIVISOR = 20
+_UNLIMITED_BYTES = 2**50
 
 
 def quota_of(run: Run) -> int:
@@ -29,6 +30,12 @@ def quota_of(run: Run) -> int:
         settings = instance["next_settings"] or instance["settings"]
     by_flag = {flag_name(key): value for key, value in settings.items()}
     return quota_bytes(str(by_flag.get(_FLAG) or ""))
+
+
+def harmless_size(run: Run) -> int:
+    """Returns the size of a database, in bytes, that leaves a quarter of every member's quota free."""
+    quotas = [quota_of(host) for host in run.everywhere]
+    return min((quota * 3 // 4 for quota in quotas if quota >= 0), default=_UNLIMITED_BYTES)
 
 
 def _where_quota_is_set(run: Run) -> str:

@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup as action
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import encrypted, offsite
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.catalog import all_backups
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import drill
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.compared_replay import Replayed
 
@@ -197,13 +198,19 @@ def drilling(tmp_path, monkeypatch):
     program.chmod(0o755)
     monkeypatch.setattr(drill, "rehearse", lambda *_arguments: None)
 
+    def replay_backup(path, request):
+        run.replays.append(request)
+        return Replayed(8, [], read_snapshot(path, counts_keys=True))
+
+    monkeypatch.setattr(drill, "replay_backup", replay_backup)
+
     def run(check_mode=False, now=START + 210, **options):
         monkeypatch.setattr(time, "time", lambda: now)
         given = {"src": bucket.root, "replay_with": program, **options}
         return fake_action(action.ActionModule, None, given, check_mode, staging_in(tmp_path).parent).execute({})
 
     run.bucket = bucket
-    run.replays = fake_function(monkeypatch, drill, "replay_backup", Replayed(8, []))
+    run.replays = []
     return run
 
 
@@ -218,9 +225,7 @@ def code_of(result):
 def test_drill_replays_up_to_the_target(tmp_path, drilling, until, last_index, age):
     result = drilling(until=until, accept="replay_differs")
 
-    ((program, index, accept),) = [
-        (one.request.program, one.request.last_index, one.request.accept) for one in drilling.replays
-    ]
+    ((program, index, accept),) = [(one.program, one.last_index, one.accept) for one in drilling.replays]
     assert (program, index, accept) == (str(tmp_path / "etcd"), last_index, ["replay_differs"])
     assert (result["changed"], result["drill"]["last_index"], result["drill"]["age"]) == (False, last_index, age)
 

@@ -4,13 +4,16 @@
 """etcd_snapshot_restore, from its options to the data directory."""
 
 import gzip
+import hashlib
 import os
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_walk import Summary
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import BUMP, WAL_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_snapshot_restore
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import verification
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import append_checksum
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import root_password, writer
@@ -25,7 +28,7 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
     run_task,
 )
 from tests.unit.plugins.module_utils._operations.restore.test_replacement import MEMBERS, OLD_WAL
-from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
+from tests.unit.plugins.plugin_utils._steps.states import SHA256, SNAPSHOT
 
 REVISION = 4
 DATABASE = SNAPSHOT.read_bytes()[: -writer.CHECKSUM_BYTES]
@@ -276,3 +279,29 @@ def test_password_is_not_compared_once_the_member_has_applied_an_entry(tmp_path,
     with edit_database(str(tmp_path / "data/member/snap/db")) as database:
         database.replace(b"meta", {**database.values(b"meta"), b"consistent_index": (1000).to_bytes(8, "big")})
     assert not restore(tmp_path, snapshot=protected, root_password=NEW_PASSWORD, reset_root_password=True).changed
+
+
+@pytest.mark.option("verified_sha256")
+@pytest.mark.parametrize(("sha256", "walk_count"), [(None, 1), (SHA256, 0)])
+def test_pages_of_a_verified_snapshot_are_not_read_again(tmp_path, monkeypatch, sha256, walk_count):
+    walks = fake_function(monkeypatch, verification, "verify_database", Summary(0, 0, frozenset()))
+    assert restore(tmp_path, verified_sha256=sha256).changed
+    assert (len(walks), data_in(tmp_path).revision) == (walk_count, REVISION + BUMP)
+
+
+def test_verified_checksum_of_an_archive_is_that_of_its_snapshot(tmp_path):
+    write_tree(tmp_path, {"backup.gz": gzip.compress(SNAPSHOT.read_bytes())})
+    assert restore(tmp_path, snapshot=tmp_path / "backup.gz", verified_sha256=SHA256).changed
+
+
+def test_only_the_verified_snapshot_is_restored(tmp_path, protected):
+    assert restore(tmp_path, snapshot=protected, verified_sha256=SHA256).refusal == "snapshot_damaged"
+    assert restore(tmp_path, snapshot=tmp_path / "none.db", verified_sha256=SHA256).refusal == "snapshot_missing"
+    assert not (tmp_path / "data").exists()
+
+
+def test_sha256_of_a_damaged_file_does_not_replace_its_checksum(tmp_path):
+    damaged = DATABASE + bytes(writer.CHECKSUM_BYTES)
+    write_tree(tmp_path, {"damaged.db": damaged})
+    result = restore(tmp_path, snapshot=tmp_path / "damaged.db", verified_sha256=hashlib.sha256(damaged).hexdigest())
+    assert result.refusal == "snapshot_damaged"

@@ -6,6 +6,7 @@
 import functools
 import json
 import os
+import shutil
 from pathlib import Path
 
 import pytest
@@ -15,7 +16,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.cat
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import snapshot_data
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.restore_records import record_file
 
 from tests.support.trees import read_tree, write_tree
 from tests.unit.plugins.module_utils._module.host_tasks import (
@@ -35,10 +35,10 @@ from tests.unit.plugins.plugin_utils._steps.test_repeated_replay import ORIGIN
 run = functools.partial(run_task, "member_backups")
 
 
-def store_replay(directory, **options):
+def store_replay(directory, path=SNAPSHOT, **options):
     snapshot = snapshot_data(read_snapshot(str(SNAPSHOT)))
     record = {name: snapshot[name] for name in ("size", "sha256", "revision", "cluster_id", "taken_at", "members")}
-    return run(state="stored", path=SNAPSHOT, directory=directory, record={**record, "replay": ORIGIN}, **options)
+    return run(state="stored", path=path, directory=directory, record={**record, "replay": ORIGIN}, **options)
 
 
 @pytest.mark.option("state", "directory", "count_keys")
@@ -82,34 +82,26 @@ def test_replay_result_is_stored_beside_other_backups(tmp_path):
     assert len(all_backups(str(tmp_path))) == 2
 
 
-@pytest.mark.option("records_dir", "revision_file")
-def test_evidence_of_earlier_restores_is_read(tmp_path):
-    record = {"cluster_id": "c2", "sha256": SHA256, "replay": ORIGIN, "last_index": 9}
-    write_tree(tmp_path, {"records/c2.json": record_file("", record)["content"].encode(), "revision": b"77"})
-    store_replay(tmp_path / "backups")
-    paths = {"directory": tmp_path / "backups", "records_dir": tmp_path / "records"}
-    earlier = run(state="restored", revision_file=tmp_path / "revision", **paths)["earlier"]
-    assert (earlier["records"], earlier["initial_revision"]) == ([record], 77)
-    assert [saved["replay"] for saved in earlier["saved"]] == [ORIGIN]
+def test_temporary_replay_result_is_stored_without_a_copy(tmp_path):
+    source = Path(shutil.copy(SNAPSHOT, tmp_path / "restore.snapshot"))
+    store_replay(tmp_path / "backups", path=source, is_temporary=True)
+    (backup,) = all_backups(str(tmp_path / "backups"))
+    assert source.samefile(backup.path)
 
 
-@pytest.mark.option("path", "target", "sha256", "is_temporary")
+@pytest.mark.option("path", "target", "is_temporary")
 @pytest.mark.parametrize("is_temporary", [None, True])
-def test_placed_copy_is_verified_and_a_users_backup_is_never_linked(tmp_path, is_temporary):
+def test_a_users_backup_is_never_placed_as_a_link(tmp_path, is_temporary):
     write_tree(tmp_path, {"backup.db": b"new", "restore.snapshot": b"left by an earlier run"})
     source = tmp_path / "backup.db"
     target = tmp_path / "restore.snapshot"
-    sha256 = file_digest(str(source))
-    place = functools.partial(run, state="placed", path=source, target=target, sha256=sha256, is_temporary=is_temporary)
+    place = functools.partial(run, state="placed", path=source, target=target, is_temporary=is_temporary)
     assert place(check_mode=True).changed
     assert target.read_text() != "new"
 
     assert place().changed
     assert not place(path=target).changed
     assert (target.read_text(), mode_of(target), target.samefile(source)) == ("new", 0o600, bool(is_temporary))
-
-    source.write_text("replaced by another job")
-    assert place().refusal == "snapshot_damaged"
 
 
 @pytest.mark.option("staging")

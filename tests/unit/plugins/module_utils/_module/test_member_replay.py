@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
     database_path,
     read_database_file,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.member_data import stored_key_count
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import image_binary
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys import search as key_search
@@ -30,9 +31,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore im
     point_in_time,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import edit_database
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.restore_records import record_file
 
 from tests.support.kubernetes_objects import LEASE, lease
-from tests.support.trees import read_tree
+from tests.support.trees import read_tree, write_tree
 from tests.unit.plugins.module_utils._formats.database_tree import put_record
 from tests.unit.plugins.module_utils._module.host_tasks import (
     HUGE,
@@ -43,8 +45,11 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
     run_task,
     staging_in,
 )
+from tests.unit.plugins.module_utils._module.test_member_backups import store_replay
 from tests.unit.plugins.module_utils._operations.data.test_offline import CONFIGURATION_CHANGE, Disk
 from tests.unit.plugins.module_utils._operations.restore.test_point_in_time import database, write_member
+from tests.unit.plugins.plugin_utils._steps.states import SHA256
+from tests.unit.plugins.plugin_utils._steps.test_repeated_replay import ORIGIN
 
 ADD_LEARNER = 3
 SUFFIX = "-before-restore-20260101T000000Z"
@@ -157,6 +162,44 @@ def test_entries_are_applied_only_to_a_copy_of_the_backup(tmp_path, programs, la
 def test_result_for_a_key_restore_is_not_compacted(tmp_path, programs, only_keys, starts, has_checksum):
     assert apply(tmp_path, only_keys=only_keys).ok
     assert (len(programs), is_plain(str(staging_in(tmp_path)))) == (starts, has_checksum)
+
+
+def test_result_is_verified_and_described(tmp_path, programs):
+    result = apply(tmp_path, last_index=4)
+    snapshot = result["snapshot"]
+    assert (snapshot["sha256"], snapshot["revision"]) == (file_digest(str(staging_in(tmp_path))), 5)
+    assert (result["contents"]["raft_index"], result["contents"]["key_count"]) == (
+        4,
+        stored_key_count(snapshot["path"]),
+    )
+
+
+def test_damaged_result_is_refused(tmp_path, programs, monkeypatch):
+    def damage(path, *_arguments):
+        with edit_database(path) as transaction:
+            transaction.replace(b"lease", {b"not an ID": b""})
+        return []
+
+    monkeypatch.setattr(point_in_time, "compact_database", damage)
+    assert apply(tmp_path).refusal == "snapshot_damaged"
+
+
+@pytest.mark.option("harmless_size")
+def test_compaction_gets_the_size_that_needs_no_defragmentation(tmp_path, programs, monkeypatch):
+    compactions = fake_function(monkeypatch, point_in_time, "compact_database", [])
+    assert apply(tmp_path, harmless_size=99).ok
+    assert [one.harmless_size for one in compactions] == [99]
+
+
+@pytest.mark.option("restores")
+def test_evidence_of_earlier_restores_is_read(tmp_path):
+    record = {"cluster_id": "c2", "sha256": SHA256, "replay": ORIGIN, "last_index": 9}
+    write_tree(tmp_path, {"records/c2.json": record_file("", record)["content"].encode(), "revision": b"77"})
+    store_replay(tmp_path / "backups")
+    names = {"backup_dir": "backups", "records_dir": "records", "revision_file": "revision"}
+    earlier = run(tmp_path, restores={option: str(tmp_path / name) for option, name in names.items()})["earlier"]
+    assert (earlier["records"], earlier["initial_revision"]) == ([record], 77)
+    assert [saved["replay"] for saved in earlier["saved"]] == [ORIGIN]
 
 
 def test_failed_compaction_causes_a_warning(tmp_path, programs, monkeypatch):

@@ -148,7 +148,7 @@ def test_plan_has_the_entry_its_uncertainty_and_the_times_of_deletions(
 def test_increments_on_a_host_are_not_transferred_for_its_own_replay(step_with):
     step = step_with(replaying(holder="h2", check_mode=True))
 
-    assert [call.args["state"] for call in step.calls] == ["collected", "searched", "applied", "described"]
+    assert [call.args["state"] for call in step.calls] == ["collected", "searched", "applied"]
     assert {call.host for call in step.calls} == {"h2"}
     assert not step.args("member_replay collected")["request"]["stops_at_target"]
 

@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_cluster_id
 
 from tests.support.accepted_codes import all_codes_but
-from tests.support.module_results import ARCHIVE, REPLAYED, merged, refused
+from tests.support.module_results import ARCHIVE, merged, refused
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
@@ -50,7 +50,7 @@ def apply(run, intact=(), damaged=(), replaced=()):
 
     def answer(call):
         place = (call.host, call.args["path"])
-        if place in intact or call.args["path"] == REPLAYED:
+        if place in intact:
             return serving()(call)
         if place in replaced:
             return merged(serving()(call), {"snapshot": {"sha256": "other"}})
@@ -86,7 +86,7 @@ def test_a_result_that_has_taken_the_place_of_its_backup_is_not_replayed():
 @pytest.mark.parametrize("origin", [None, {**ORIGIN, "until": "9"}, {**ORIGIN, "sha256": "other"}])
 def test_another_backup_or_target_is_replayed(origin):
     step = apply(restored(origin=origin))
-    assert (step.outcome, step.labels) == ("ok", ["member_replay applied", "member_backups described"])
+    assert (step.outcome, step.labels) == ("ok", ["member_replay applied"])
 
 
 @pytest.mark.parametrize("evidence", ["records", "saved"])
@@ -95,7 +95,7 @@ def test_a_new_label_is_replayed(evidence):
     for host in HOSTS:
         run.of[host]["options"]["restore_again"] = "new"
     step = apply(run)
-    assert (step.outcome, step.labels) == ("ok", ["member_replay applied", "member_backups described"])
+    assert (step.outcome, step.labels) == ("ok", ["member_replay applied"])
 
 
 @pytest.mark.parametrize(
@@ -157,7 +157,8 @@ def test_the_result_is_saved_on_one_host_and_recorded_on_each():
     snapshot = run.shared["snapshot"]["snapshot"]
     record = {name: snapshot[name] for name in ("size", "sha256", "revision", "cluster_id", "taken_at", "members")}
     saving = play("restore.stage", run.context("h2"), df=ROOM).args("member_backups")
-    assert saving == {"state": "stored", "path": COPY, "directory": "/saved", "record": {**record, "replay": ORIGIN}}
+    source = {"path": COPY, "is_temporary": True}
+    assert saving == {"state": "stored", **source, "directory": "/saved", "record": {**record, "replay": ORIGIN}}
 
     recording = play("restore.record_revision", run.context("h3", staged_data={**STAGED, "cluster_id": "c2"}))
     file = recording.args("etcd_host_files")["files"][1]

@@ -39,12 +39,17 @@ def apply(run, **by_host):
     return play("replay.apply", run.context(), member_replay=replays(**by_host), member_backups=serving())
 
 
-@pytest.mark.parametrize(
-    ("until", "labels"), [("", ["member_replay"]), ("end", ["member_replay", "member_backups restored"])]
-)
-def test_earlier_wals_and_results_are_read_only_for_a_replay(until, labels):
-    step = play("replay.read_logs", replaying(until).context())
-    assert (step.labels, step.args("member_replay")["with_earlier"]) == (labels, bool(until))
+@pytest.mark.parametrize("until", ["", "end"])
+def test_earlier_wals_and_results_are_read_only_for_a_replay(until):
+    (call,) = play("replay.read_logs", replaying(until).context()).calls
+    assert (call.args["with_earlier"], "restores" in call.args) == (bool(until), bool(until))
+
+
+def test_the_replay_describes_its_result_and_hides_the_hash_of_the_root_password():
+    step = apply(replaying())
+    (call,) = step.calls
+    assert (call.label, call.is_secret, step.result["key_count"] > 0) == ("member_replay applied", True, True)
+    assert "root_hash" not in str(step.result)
 
 
 def test_the_next_wal_is_tried_and_the_result_replaces_the_backup():
@@ -110,9 +115,10 @@ def test_the_status_of_a_running_member_covers_the_entries_that_changed_no_key(s
     assert step.args("member_replay")["checkpoints"] == {"h1": STORED, "h2": {**STORED, **expected}, "h3": STORED}
 
 
-def test_a_damaged_result_is_refused():
-    step = play("replay.apply", replaying().context(), member_backups=refused("snapshot_damaged"))
-    assert step.outcome == "snapshot_damaged"
+def test_a_damaged_result_is_replayed_on_another_host_or_refused():
+    damaged = refused("snapshot_damaged")
+    assert apply(replaying(), h1=damaged).result["on_host"]["host"] == "h2"
+    assert apply(replaying(), **dict.fromkeys(HOSTS, damaged)).outcome == "snapshot_damaged"
 
 
 @pytest.mark.parametrize(
@@ -205,12 +211,15 @@ def test_the_plan_says_what_end_can_lose(fields, words):
 def test_the_logs_and_the_earlier_restores_are_read_from_the_paths_of_the_member():
     options = {"data_dir": "/data", "wal_dir": "/logs", "backup_host_dir": "/saved", "service": "events"}
     step = play("replay.read_logs", replaying(options=options).context())
-    assert step.args("member_replay") == {"data_dir": "/data", "wal_dir": "/logs/wal", "with_earlier": True}
-    assert step.args("member_backups") == {
-        "state": "restored",
-        "directory": "/saved",
-        "records_dir": "/var/lib/quorum-etcd/events.restores",
-        "revision_file": "/var/lib/quorum-etcd/events.revision",
+    assert step.args("member_replay") == {
+        "data_dir": "/data",
+        "wal_dir": "/logs/wal",
+        "with_earlier": True,
+        "restores": {
+            "backup_dir": "/saved",
+            "records_dir": "/var/lib/quorum-etcd/events.restores",
+            "revision_file": "/var/lib/quorum-etcd/events.revision",
+        },
     }
 
 
@@ -230,6 +239,7 @@ def test_the_chosen_wal_is_replayed_with_the_paths_and_the_binary_of_its_host():
         "sha256": SHA256,
         "program": "/opt2/etcd",
         "only_keys": False,
+        "harmless_size": 3 * 2**29,
         "keep_staged": True,
         "checkpoints": {},
         "accept": [],

@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients.clients import client_targets
 
 from tests.support.module_results import default_result, output
+from tests.support.recorder import HELD
 from tests.unit.plugins.module_utils._core.role.clients.test_clients import CURRENT, with_clients
 from tests.unit.plugins.module_utils._core.role.instances import POD
 from tests.unit.plugins.plugin_utils._steps.checked import play
@@ -15,7 +16,7 @@ from tests.unit.plugins.plugin_utils._steps.states import DATA, foreign, restori
 STAGED = {**default_result("etcd_snapshot_restore", {"state": "staged"}), "was_in_place": False}
 COPY = f"{DATA}/restore.snapshot"
 ROOM, NO_ROOM = output("Avail\n999999999"), output("Avail\n0")
-STOP, ACTIVATE = "member_service stopped", "member_service restored"
+STAGE, STOP, ACTIVATE = "etcd_snapshot_restore staged", "member_service stopped", "member_service restored"
 
 
 @pytest.mark.parametrize(("image", "labels"), [("etcd:3.6", ["member_image_binary"]), ("", [])])
@@ -23,16 +24,57 @@ def test_a_rehearsal_gets_the_binary_of_a_static_pod(image, labels):
     assert play("restore.copy_binary", foreign("restore", supervisor=POD, image=image).context()).labels == labels
 
 
-def test_the_new_data_is_staged_and_rehearsed_and_its_activation_only_tried():
+def test_the_new_data_is_staged_and_rehearsed():
     step = play("restore.stage", restoring().context(), df=ROOM)
-    copy, staging, activation = step.calls[2:]
+    copy, staging = step.calls[2:]
     assert (copy.module, copy.is_secret, copy.args["mode"], copy.args["dest"]) == ("host_copy", True, "0600", COPY)
     assert (staging.label, staging.args["rehearse_with"]) == ("etcd_snapshot_restore staged", "/usr/bin/etcd")
     assert staging.args["min_revision"] > 10**9
-    assert (activation.label, activation.check_mode) == (ACTIVATE, True)
 
 
-@pytest.mark.parametrize(("host", "last"), [("h1", ACTIVATE), ("h2", "member_backups stored")])
+def back_up_or_copy(host, run=None, **answers):
+    return play("restore.back_up_or_copy", (run or restoring(backup_dir="/b")).context(host), **{"df": ROOM, **answers})
+
+
+def test_one_host_takes_the_backup():
+    step = back_up_or_copy("h1")
+    assert (step.labels, step.result["backup_host"], "snapshot" in step.result) == (["etcd_backup"], "h1", True)
+
+
+def test_the_other_hosts_get_the_snapshot_during_the_backup():
+    step = back_up_or_copy("h2")
+    assert (step.labels[-1], step.args("host_copy")["compare"], step.result["backup_host"]) == (
+        "host_copy",
+        False,
+        "h1",
+    )
+    assert step.leases["h2"].unused_snapshot == COPY
+
+
+def test_the_copy_of_an_interrupted_run_outlasts_a_failed_backup():
+    step = back_up_or_copy("h2", stat={"stat": {"exists": True, "size": 1}})
+    assert (step.labels, step.leases["h2"].unused_snapshot, step.result["backup_host"]) == (["stat"], "", "h1")
+
+
+def test_a_new_host_gets_the_snapshot_only_after_its_installation():
+    run = restoring(backup_dir="/b")
+    run.of["h2"]["observed"]["host"]["data_dir"]["state"] = "absent"
+    step = back_up_or_copy("h2", run)
+    assert (step.labels, step.result["backup_host"]) == ([], "h1")
+
+
+def test_a_snapshot_is_copied_once_and_then_kept_for_a_repeated_run():
+    step = play("restore.stage", restoring().context(), leases={"h1": HELD._replace(unused_snapshot=COPY)}, df=ROOM)
+    assert (step.labels, step.leases["h1"].unused_snapshot) == ([STAGE], "")
+
+
+def test_an_unused_snapshot_is_deleted_when_the_run_fails():
+    state = restoring().context(leased_host="h2")
+    step = play("lease.release", state, leases={"h2": HELD._replace(unused_snapshot=COPY)})
+    assert [(call.host, call.args["paths"]) for call in step.all("host_cleanup")] == [("h2", [COPY])]
+
+
+@pytest.mark.parametrize(("host", "last"), [("h1", STAGE), ("h2", "member_backups stored")])
 def test_the_host_that_has_replayed_saves_the_staged_result(host, last):
     run, origin = restoring(backup_host_dir="/saved"), {"sha256": "ab", "until": "end"}
     run.shared["snapshot"].update(file="/temporary", replay={"host": "h2", "origin": origin, "last_index": 9})
@@ -49,8 +91,9 @@ def test_the_copy_of_an_interrupted_run_is_compared():
     assert step.args("host_copy")["compare"] is True
 
 
-def test_no_snapshot_is_copied_to_a_disk_that_it_would_fill():
-    step = play("restore.stage", restoring().context(), df=NO_ROOM)
+@pytest.mark.parametrize("name", ["restore.stage", "restore.back_up_or_copy"])
+def test_no_snapshot_is_copied_to_a_disk_that_it_would_fill(name):
+    step = play(name, restoring().context("h2"), df=NO_ROOM)
     assert (step.outcome, step.all("host_copy")) == ("too_little_room", [])
 
 

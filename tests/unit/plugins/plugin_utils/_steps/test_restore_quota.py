@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.quota import quota_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.quota import harmless_size, quota_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_cluster_id
 
 from tests.support.accepted_codes import all_codes_but
@@ -77,3 +77,11 @@ def test_the_preallocated_space_of_a_copied_database_does_not_count(tmp_path):
     (tmp_path / "db").write_bytes(database + bytes(MIB))
     run = Run("restore", restore_from=str(tmp_path / "db"), restore_skip_hash_check=True)
     assert play("restore_source.verify", run.context()).result["database_size"] == len(database)
+
+
+@pytest.mark.parametrize(("quotas", "size"), [((8, 4, 12), 3), ((-1, 8, -1), 6), ((-1, -1, -1), 2**50)])
+def test_a_harmless_size_leaves_a_quarter_of_the_smallest_quota(quotas, size):
+    run = restoring()
+    for host, quota in zip(("h1", "h2", "h3"), quotas, strict=True):
+        run.of[host]["options"]["desired"]["settings"] = {FLAG: quota}
+    assert harmless_size(run.context()) == size

@@ -39,7 +39,7 @@ def assert_in_order(steps, expected):
         ("downgrade.yml", ["install.stage_version", "backup.take", MOVES, "plan.verify_version"]),
         (
             "restore/cluster.yml",
-            ["restore_source.verify", "replay.apply", "plan.cluster", "backup.take", "change.stage", MOVES],
+            ["restore_source.verify", "replay.apply", "plan.cluster", "restore.back_up_or_copy", "change.stage", MOVES],
         ),
         ("restore/cluster.yml", ["plan.cluster", "snapshot_files.fetch", "change.stage"]),
         ("restore/keys.yml", ["lease.take", "restore_keys.plan", "backup.take", "restore_keys.write", "lease.release"]),

@@ -102,7 +102,7 @@ UNDOCUMENTED = [
     (discovery.System, ["module_utils/_operations/host/system_facts.py"]),
     (hosts.Trust, ["module_utils/_module/etcd_host_info.py"]),
     (keys.KeyPlan, ["plugin_utils/_steps/restore_keys.py"]),
-    (snapshots.EarlierRestores, ["module_utils/_module/member_backups.py"]),
+    (snapshots.EarlierRestores, ["module_utils/_operations/restore/restore_records.py"]),
     (snapshots.Logs, ["plugin_utils/_steps/replay.py"]),
     (snapshots.ReplayData, ["plugin_utils/_steps/replay.py"]),
     (snapshots.SourceData, ["plugin_utils/_steps/replay.py", "plugin_utils/_steps/restore_source.py"]),

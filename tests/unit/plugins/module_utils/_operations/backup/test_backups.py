@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import time
 from pathlib import Path
 
@@ -23,12 +24,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.bac
     verify_fetched,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.catalog import all_backups
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import (
     LAST_RUN,
     find_schedule,
     write_last_run,
 )
+
+from tests.unit.plugins.plugin_utils._steps.states import SHA256, SNAPSHOT
 
 TAKEN_AT = "2026-12-18T03:02:11Z"
 METADATA = {"hash": 1, "cluster_id": "c1", "member": "n1", "taken_at": TAKEN_AT}
@@ -41,8 +45,17 @@ def test_damaged_download_is_refused_and_removed(tmp_path: Path):
     with staging_file(str(tmp_path), 9) as path:
         Path(path).write_bytes(b"truncated")
         with pytest.raises(Refused, match="is not an etcd snapshot"):
-            verify_fetched(path, METADATA)
+            verify_fetched(path, {**METADATA, "sha256": SHA256})
     assert list(tmp_path.iterdir()) == []
+
+
+def test_download_must_be_the_snapshot_that_its_host_has_verified(tmp_path: Path):
+    path = str(shutil.copy(SNAPSHOT, tmp_path / "fetched.db"))
+    verified = read_snapshot(path)._replace(**METADATA)
+    assert verify_fetched(path, verified._asdict()) == verified
+    with pytest.raises(Refused) as raised:
+        verify_fetched(path, verified._replace(sha256="0" * 64)._asdict())
+    assert raised.value.refusal.code == "snapshot_damaged"
 
 
 def test_download_is_refused_without_disk_space(tmp_path: Path):

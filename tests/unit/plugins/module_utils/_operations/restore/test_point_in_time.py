@@ -95,7 +95,7 @@ def compacted(monkeypatch):
             transaction.append(b"key", *put_record(4, value=b"c"))
 
     monkeypatch.setattr(application, "apply_log", apply_log)
-    monkeypatch.setattr(compaction, "_run_etcd", lambda _program, _data, revision, _end: revisions.append(revision))
+    monkeypatch.setattr(compaction, "_run_etcd", lambda _program, _data, revision, *_limits: revisions.append(revision))
     return revisions
 
 

@@ -67,7 +67,6 @@ def test_host_of_the_snapshot_copies_its_own_file(is_temporary):
         "state": "placed",
         "path": "/own.db",
         "is_temporary": is_temporary,
-        "sha256": run.shared["snapshot"]["snapshot"]["sha256"],
         "target": COPY,
     }
 
@@ -79,6 +78,7 @@ def test_data_is_staged_for_the_member_of_the_host(skips_hash_check):
         **data_of("h2"),
         "state": "staged",
         "snapshot": COPY,
+        "verified_sha256": restoring().shared["snapshot"]["snapshot"]["sha256"],
         "name": "n2",
         "initial_cluster": {f"n{number}": [f"https://10.0.0.{number}:2380"] for number in (1, 2, 3)},
         "initial_cluster_token": "orders",
