@@ -12,7 +12,7 @@ version_added: 0.1.0
 description:
   - Takes a snapshot in the same way as M(quorum.etcd.etcd_snapshot) and transfers it to the controller, so that it
     survives the loss of the cluster's hosts.
-  - The snapshot is verified on the host and again on the controller. Only then does the module save it under a
+  - The snapshot is verified on the host, and its SHA-256 on the controller. Only then does the module save it under a
     timestamped name and remove old backups.
   - The host needs disk space for a temporary copy of the database in C(ansible_remote_tmp). The module checks this
     before writing, and deletes the copy afterwards.

@@ -24,7 +24,7 @@ options:
       - V(fetched) copies the file at O(path) to the controller.
       - V(placed) copies it to O(target).
       - V(discarded) deletes the temporary file at O(path) with its directory, also in check mode.
-      - V(stored) copies the replay result at O(path) to O(directory), unless a backup there has its checksum.
+      - V(stored) adds the replay result at O(path) to O(directory), unless a backup there has its checksum.
       - V(checked) verifies that C(age) can encrypt for O(recipients), and that the files in O(offsite) are usable.
     type: str
     choices: [listed, described, fetched, placed, stored, discarded, checked]

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every call from the controller into ansible-core that is private or depends on its version."""
+"""The calls from the controller into ansible-core that depend on its version, and most of the private ones."""
 
 from __future__ import annotations
 

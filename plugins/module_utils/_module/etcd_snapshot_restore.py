@@ -67,7 +67,7 @@ def _restore_data_dir(
     scratch_dir = None if check_mode else nearest_existing(layout.data_dir)
     limits = params.get("max_size"), bool(params.get("skip_hash_check"))
     sha256 = params.get("verified_sha256")
-    read = functools.partial(read_copy, sha256=sha256) if sha256 else read_snapshot
+    read = functools.partial(read_copy, sha256=sha256.lower()) if sha256 else read_snapshot
     with open_snapshot(path, scratch_dir, *limits, read) as snapshot:
         refusal = check_snapshot_version(path, snapshot.storage_version or snapshot.cluster_version, params["release"])
         revision_increase = max(bump, params.get("min_revision", 0) - (snapshot.revision or 0))

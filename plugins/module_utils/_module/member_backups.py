@@ -101,7 +101,7 @@ def _stage_for_fetch(params: Params, _check_mode: bool) -> Result:
 
 
 def _store_replay(params: Params, check_mode: bool) -> Result:
-    """Copies the snapshot from a WAL replay into the backup directory, unless a backup there has its checksum."""
+    """Adds the snapshot from a WAL replay to the backup directory, unless a backup there has its checksum."""
     source = params["path"]
     directory = params["directory"]
     record = dict(params["record"])

@@ -95,11 +95,17 @@ def _copy_snapshot(step: Step, old_size: int | None) -> None:
 
 @writes(EACH_HOST)
 def back_up_or_copy(step: Step) -> Result:
-    """Takes the backup on one host, while the others get the snapshot. `backup_host` has the backup's result."""
+    """Takes the backup for the play's first host, while the idle hosts get the snapshot.
+
+    The result names that host in `backup_taker`. As in a task that runs once, its variables apply to the backup.
+    """
     run = step.run
-    result = {"backup_host": query_host(run)}
-    if step.host == query_host(run):
-        return {**backup.take(step), **result}
+    result = {"backup_taker": run.batch[0]}
+    if step.host == result["backup_taker"]:
+        with step.on(query_host(run)):
+            return {**backup.take(step), **result}
+    step.when(step.may_write and run.plan["restore"], "the run replaces the members' data", keep=result)
+    step.when(step.host != query_host(run), "the backup needs no space on this host", keep=result)
     step.when(run.observed["host"]["data_dir"]["state"] == DATA, "the host has a data directory", keep=result)
     # If the backup fails, this run's copy is deleted. An interrupted restore may still need its own.
     step.when(_size_of_copy(step) is None, "no earlier run has left a snapshot", keep=result)
@@ -113,10 +119,11 @@ def stage(step: Step) -> Result:
     """Copies the snapshot to the host if needed, rehearses its restore, and restores it beside the live data."""
     run = step.run
     held = _leases.find(step.host)
-    if held and held.unused_snapshot:
-        _leases.update(step.host, unused_snapshot="")
-    else:
-        _copy_snapshot(step, _size_of_copy(step))
+    _leases.update(step.host, unused_snapshot="")
+    size = _size_of_copy(step)
+    # The unit deletes the copy if the old member restarts.
+    if size is None or not (held and held.unused_snapshot):
+        _copy_snapshot(step, size)
     staged = step.call(_stage_call(run))
     step.calls(*replay.save_calls(run))
     return staged

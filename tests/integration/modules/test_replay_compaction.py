@@ -70,6 +70,17 @@ def test_a_few_free_pages_are_dropped_only_near_the_quota(version, tmp_path):
 
 
 @pytest.mark.parametrize("version", one_of_each_minor("3.4"))
+def test_the_pages_that_the_last_commit_has_freed_count_as_free(version, tmp_path):
+    with Cluster(1, version=version) as cluster:
+        put_many(cluster, "key", 20 * KEYS, VALUE)
+        backup = save(cluster, tmp_path / "backup.db")
+        put_many(cluster, "key", 20 * KEYS, VALUE)
+        _run, result = replay_to_end(cluster, backup, cluster.members, harmless_size=2**30)
+
+    assert result.stat().st_size < 1.5 * 20 * LIVE_BYTES
+
+
+@pytest.mark.parametrize("version", one_of_each_minor("3.4"))
 def test_a_recovered_database_keeps_only_the_history_that_the_member_had(version, tmp_path):
     with Cluster(1, version=version) as cluster:
         (member,) = cluster.members

@@ -215,11 +215,6 @@ def replay_differs(difference: str, verified_index: int, accept: t.Sequence[str]
     )
 
 
-def needs_defragmentation(size: int, size_in_use: int, harmless_size: int) -> bool:
-    """Returns whether a replayed database is worth rewriting: it is near the quota, or over a tenth of it is free."""
-    return size > harmless_size or 10 * (size - size_in_use) > size
-
-
 def compaction_differs(before: tuple[int, int], after: tuple[int, int]) -> Refusal:
     """Returns the refusal for a compaction that has changed the revision or the key count of a replayed database."""
     return Refusal(

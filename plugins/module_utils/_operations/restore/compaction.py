@@ -17,12 +17,14 @@ import typing as t
 from pathlib import Path
 
 from ..._client import rpcs
-from ..._core.backup.point_in_time import needs_defragmentation
+from ..._formats.bbolt.database import InvalidDatabase, newest_meta
+from ..._formats.bbolt.database_pages import DamagedPage
+from ..._formats.bbolt.database_walk import walk
 from ..._formats.raft.bootstrap_files import WAL_NAME, initial_wal, new_cluster
 from ..backup.disk_space import require_disk_space
 from ..cluster.exceptions import Refused
 from ..data.data_dir import wal_directory
-from ..data.database_file import database_path, read_database
+from ..data.database_file import database_path, open_database, read_database
 from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, run_throwaway
 from .data_dir_copy import assign_cluster, edit_database
 from .isolated_member import RequestFailed, await_read, isolated_environment, logged_cause, send_request
@@ -32,6 +34,7 @@ _NAME = "compaction"
 _HIDDEN_PREFIX = b"hidden-"
 _SCHEDULED = b"scheduledCompactRev"
 _FINISHED = b"finishedCompactRev"
+_MIN_SHARE_IN_USE = 0.9
 
 
 def compact_database(path: str, revision: int, program: str, seconds: float, harmless_size: int = 0) -> list[str]:
@@ -98,7 +101,7 @@ def _in_temporary_data_dir(path: str) -> t.Iterator[str]:
 
 
 def _run_etcd(program: str, data_dir: str, revision: int, deadline: float, harmless_size: int) -> None:
-    """Starts etcd on the data directory, compacts up to `revision` and defragments. Raises NotStarted and NotReady."""
+    """Starts etcd on the data directory, compacts up to `revision` and may defragment. Raises NotStarted, NotReady."""
     work = os.path.dirname(data_dir)
     content = read_database(data_dir)
     is_compacted = content is not None and (content.compacted_revision or 0) >= revision
@@ -108,8 +111,16 @@ def _run_etcd(program: str, data_dir: str, revision: int, deadline: float, harml
             if not is_compacted:
                 send_request(work, rpcs.COMPACT, {"revision": revision, "physical": True}, deadline)
             # A physical compaction and a defragmentation commit the database, so etcd needs no clean stop.
-            status = send_request(work, rpcs.STATUS, {}, deadline)
-            if needs_defragmentation(status["dbSize"], status["dbSizeInUse"], harmless_size):
+            if _needs_defragmentation(database_path(data_dir), harmless_size):
                 send_request(work, rpcs.DEFRAGMENT, {}, deadline)
         except (NotReady, RequestFailed) as error:
             raise NotReady(f"{error}; its log: {logged_cause(etcd)}") from error
+
+
+def _needs_defragmentation(path: str, harmless_size: int) -> bool:
+    """Returns whether a database is above `harmless_size` bytes, or has many free pages. Raises OSError."""
+    # etcd's own size in use includes the pages that its last commit has freed. A further commit can disturb the walk.
+    with open_database(path) as (read_at, _size, _in_use), contextlib.suppress(InvalidDatabase, DamagedPage):
+        meta = newest_meta(read_at)
+        return meta.pages * meta.page_size > harmless_size or walk(read_at, {}).pages < _MIN_SHARE_IN_USE * meta.pages
+    return True

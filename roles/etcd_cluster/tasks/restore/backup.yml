@@ -10,7 +10,7 @@
 
 - name: Share the result of the backup
   ansible.builtin.set_fact:
-    etcd_cluster__backup_run: "{{ hostvars[etcd_cluster__backup_part.backup_host].etcd_cluster__backup_part }}"
+    etcd_cluster__backup_run: "{{ hostvars[etcd_cluster__backup_part.backup_taker].etcd_cluster__backup_part }}"
 
 - name: Record the backup
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/record_backup.yml"

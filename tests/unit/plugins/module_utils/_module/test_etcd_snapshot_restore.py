@@ -282,7 +282,7 @@ def test_password_is_not_compared_once_the_member_has_applied_an_entry(tmp_path,
 
 
 @pytest.mark.option("verified_sha256")
-@pytest.mark.parametrize(("sha256", "walk_count"), [(None, 1), (SHA256, 0)])
+@pytest.mark.parametrize(("sha256", "walk_count"), [(None, 1), (SHA256, 0), (SHA256.upper(), 0)])
 def test_pages_of_a_verified_snapshot_are_not_read_again(tmp_path, monkeypatch, sha256, walk_count):
     walks = fake_function(monkeypatch, verification, "verify_database", Summary(0, 0, frozenset()))
     assert restore(tmp_path, verified_sha256=sha256).changed

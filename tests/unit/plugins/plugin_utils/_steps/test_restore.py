@@ -38,12 +38,12 @@ def back_up_or_copy(host, run=None, **answers):
 
 def test_one_host_takes_the_backup():
     step = back_up_or_copy("h1")
-    assert (step.labels, step.result["backup_host"], "snapshot" in step.result) == (["etcd_backup"], "h1", True)
+    assert (step.labels, step.result["backup_taker"], "snapshot" in step.result) == (["etcd_backup"], "h1", True)
 
 
 def test_the_other_hosts_get_the_snapshot_during_the_backup():
     step = back_up_or_copy("h2")
-    assert (step.labels[-1], step.args("host_copy")["compare"], step.result["backup_host"]) == (
+    assert (step.labels[-1], step.args("host_copy")["compare"], step.result["backup_taker"]) == (
         "host_copy",
         False,
         "h1",
@@ -53,19 +53,38 @@ def test_the_other_hosts_get_the_snapshot_during_the_backup():
 
 def test_the_copy_of_an_interrupted_run_outlasts_a_failed_backup():
     step = back_up_or_copy("h2", stat={"stat": {"exists": True, "size": 1}})
-    assert (step.labels, step.leases["h2"].unused_snapshot, step.result["backup_host"]) == (["stat"], "", "h1")
+    assert (step.labels, step.leases["h2"].unused_snapshot, step.result["backup_taker"]) == (["stat"], "", "h1")
 
 
 def test_a_new_host_gets_the_snapshot_only_after_its_installation():
     run = restoring(backup_dir="/b")
     run.of["h2"]["observed"]["host"]["data_dir"]["state"] = "absent"
     step = back_up_or_copy("h2", run)
-    assert (step.labels, step.result["backup_host"]) == ([], "h1")
+    assert (step.labels, step.result["backup_taker"]) == ([], "h1")
 
 
-def test_a_snapshot_is_copied_once_and_then_kept_for_a_repeated_run():
-    step = play("restore.stage", restoring().context(), leases={"h1": HELD._replace(unused_snapshot=COPY)}, df=ROOM)
-    assert (step.labels, step.leases["h1"].unused_snapshot) == ([STAGE], "")
+def test_the_first_host_has_its_own_options_for_a_backup_on_another_host():
+    run = restoring(backup_dir="/b")
+    run.of["h1"]["options"]["backup_dir"] = "/first"
+    run.of["h1"]["observed"]["host"]["running"] = False
+    (call,) = back_up_or_copy("h1", run).calls
+    assert (call.host, call.args["dest"]) == ("h2", "/first")
+    assert [bool(back_up_or_copy(host, run).calls) for host in ("h2", "h3")] == [False, True]
+
+
+@pytest.mark.parametrize(("check_mode", "planned"), [(True, ["n2"]), (False, [])])
+def test_no_snapshot_is_copied_unless_it_is_restored(check_mode, planned):
+    run = restoring(backup_dir="/b", check_mode=check_mode)
+    run.plan["restore"] = planned
+    step = back_up_or_copy("h2", run)
+    assert (step.calls, step.result["backup_taker"]) == ([], "h1")
+
+
+@pytest.mark.parametrize(("stat", "copy_count"), [({"exists": True, "size": 1}, 0), ({"exists": False}, 1)])
+def test_a_snapshot_is_copied_again_only_if_it_is_gone(stat, copy_count):
+    leases = {"h1": HELD._replace(unused_snapshot=COPY)}
+    step = play("restore.stage", restoring().context(), leases=leases, df=ROOM, stat={"stat": stat})
+    assert (len(step.all("host_copy")), step.labels[-1], step.leases["h1"].unused_snapshot) == (copy_count, STAGE, "")
 
 
 def test_an_unused_snapshot_is_deleted_when_the_run_fails():

@@ -13,7 +13,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups i
     backup_summary,
     members_with_wal_since,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.point_in_time import needs_defragmentation
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 
 BACKUP = point_in_time.Backup(8, "c1", frozenset(("a1", "a2", "a3")))
@@ -99,11 +98,3 @@ def test_status_says_whether_a_wal_reaches_back_to_the_newest_backup():
         ["/b.db", "No"],
         ["/b.db", "The"],
     ]
-
-
-@pytest.mark.parametrize(
-    ("size", "size_in_use", "harmless_size", "expected"),
-    [(100, 90, 100, False), (100, 89, 100, True), (100, 100, 99, True), (100, 100, 0, True)],
-)
-def test_a_replay_is_defragmented_near_the_quota_or_with_many_free_pages(size, size_in_use, harmless_size, expected):
-    assert needs_defragmentation(size, size_in_use, harmless_size) is expected

@@ -155,3 +155,20 @@ def test_a_failed_compaction_warns_and_keeps_the_database(tmp_path, monkeypatch,
     path = Path(shutil.copy(SNAPSHOT, tmp_path / "db"))
     assert len(compaction.compact_database(str(path), 4, program, 60)) == 1
     assert (buckets_of(path), list(tmp_path.iterdir())) == (buckets_of(SNAPSHOT), [path])
+
+
+@pytest.mark.parametrize(
+    ("frees_pages", "harmless_size", "expected"), [(False, 2**30, False), (False, 2**16, True), (True, 2**30, True)]
+)
+def test_a_database_is_defragmented_near_the_quota_or_with_free_pages(tmp_path, frees_pages, harmless_size, expected):
+    path = tmp_path / "db"
+    path.write_bytes(database(["v" * 4000] * 100))
+    if frees_pages:
+        with edit_database(str(path)) as transaction:
+            transaction.replace(b"key", {})
+    assert compaction._needs_defragmentation(str(path), harmless_size) is expected
+
+
+def test_a_database_that_cannot_be_walked_is_defragmented(tmp_path):
+    (tmp_path / "db").write_bytes(database("ab")[:8192])
+    assert compaction._needs_defragmentation(str(tmp_path / "db"), 2**30)
