@@ -1351,6 +1351,8 @@ releases:
       - etcd_backup - add the options ``replay_with``, ``until``, ``max_age``, ``output``
         and ``accept`` for a drill, which restores a downloaded directory on the controller
         and can save the result as an ordinary snapshot.
+      - etcd_backup - the controller verifies a fetched snapshot by the SHA-256 with
+        which its host has verified it.
       - etcd_cluster role - ``etcd_cluster_restore_from`` accepts a directory with
         the backups and increments of all hosts. ``restore`` and ``restore_keys``
         list its restorable periods, and select the files for ``end``, a time or an
@@ -1365,6 +1367,10 @@ releases:
         the cluster changes.
       - 'etcd_cluster role - a list in ``etcd_cluster_restore_keys`` may have exceptions,
         as ``{"except": PATTERN}``.'
+      - etcd_cluster role - a whole restore verifies the pages of each distinct snapshot
+        once and its copies by their SHA-256, copies the snapshot to the hosts during
+        the backup, and defragments a replay only if that frees space or the quota
+        is near.
       - etcd_cluster role - add ``etcd_cluster_restore_revision``, which restores
         keys from a revision in a snapshot's own history.
       - etcd_cluster role - each increment of the WAL archive records a checkpoint
@@ -1377,6 +1383,8 @@ releases:
       - etcd_cluster role - warn once on an ansible-core that is newer than the tested
         versions.
       - etcd_host_info - add ``disks[].write_error``, the result of a test write.
+      - etcd_snapshot_restore - add the option ``verified_sha256``, which refuses
+        any other snapshot and skips the verification of its pages.
       - test bed - the platforms of the Molecule driver and the hosts of a ``Cluster``
         (``names``) can have any name, and pre-releases of etcd can be fetched and
         selected. The scenarios ``default`` and ``dead_member`` run on Podman.
@@ -1398,6 +1406,7 @@ releases:
     - failing-hosts.yml
     - installed-readme.yml
     - key-history.yml
+    - restore-speed.yml
     - safe-compaction.yml
     - total-loss.yml
     - verified-replay.yml

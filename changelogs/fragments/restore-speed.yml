@@ -1,7 +1,7 @@
 ---
 minor_changes:
   - >-
-    etcd_cluster role - a whole restore is faster. It verifies the pages of each distinct snapshot once and its copies by
+    etcd_cluster role - a whole restore verifies the pages of each distinct snapshot once and its copies by
     their SHA-256, copies the snapshot to the hosts during the backup, and defragments a replay only if that frees space
     or the quota is near.
   - >-
