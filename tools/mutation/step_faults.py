@@ -36,9 +36,9 @@ DATA = (
     ),
     in_step(
         "restore",
-        "a restore activates the data before the members stop",
-        "step.probe(_activation_call(",
-        "step.call(_activation_call(",
+        "a failed backup leaves the copies of the snapshot",
+        'unused_snapshot=run.desired["snapshot_copy"]',
+        'unused_snapshot=""',
     ),
     in_step(
         "restore",
@@ -135,8 +135,8 @@ LEASE = (
     in_step(
         "lease",
         "a run deletes the staged binaries of its successor",
-        'if held.staging_dir and not step.call(renewal).get("failed"):',
-        "if held.staging_dir:",
+        'if leftovers and not step.call(renewal).get("failed"):',
+        "if leftovers:",
     ),
 )
 
