@@ -131,6 +131,16 @@ def test_auth_demands_a_user(version, tls):
 
 
 @NEWEST
+def test_auth_is_enabled_on_the_last_survivor(version):
+    with Cluster(3, auth=True, version=version) as cluster:
+        survivor, *others = cluster.members
+        for other in others:
+            other.kill()
+        with pytest.raises(GatewayError, match="user name is empty"):
+            Gateway(survivor.client_url, cluster.minor).range("key", serializable=True)
+
+
+@NEWEST
 def test_auth_reaches_a_learner_too(version):
     with Cluster(1, auth=True, learners=1, version=version) as cluster:
         assert cluster.learners[0].status()["is_learner"]

@@ -14,6 +14,7 @@ start.
 from __future__ import annotations
 
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING
 
 from . import waiting
@@ -31,7 +32,7 @@ def build(cluster: Cluster) -> None:
     """Builds the state. Each step waits until etcd reports its result."""
     voters = _start_voters(cluster)
     if cluster.state.auth:
-        cluster.enable_auth()
+        _enable_auth(cluster)
     if cluster.state.changes_membership:
         _change_membership(cluster, voters[-1])
     _kill_voters(cluster)
@@ -68,6 +69,14 @@ def _unnamed(cluster: Cluster) -> str | None:
         if not all(record["name"] and record["clientURLs"] for record in records):
             return f"the list of {member.name}: {records}"
     return None
+
+
+def _enable_auth(cluster: Cluster) -> None:
+    """Enables authentication on every member. One that loses its quorum before it learns of the change stays open."""
+    cluster.enable_auth()
+    for member in cluster.live:
+        # A member serves a linearizable read only after it has applied all committed entries.
+        waiting.for_answer(f"{member.name} to enable authentication", partial(member.gateway.range, "\0"), SECONDS)
 
 
 def _change_membership(cluster: Cluster, via: Member) -> None:
