@@ -21,6 +21,7 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
     set_options,
 )
 from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SHA256, SNAPSHOT, with_backup, with_logs
+from tests.unit.plugins.plugin_utils._steps.test_key_history import sending
 from tests.unit.plugins.plugin_utils._steps.test_replay import STORED
 
 PATTERNS = ["/sample/a", "*c"]
@@ -29,6 +30,25 @@ SELECTION = {"restore_from": ON_HOST, "restore_keys": PATTERNS}
 
 def plan(run, holder):
     return record("restore_keys.plan", with_logs(with_backup(run, holder), suffix="-kept").context("h2"))
+
+
+def test_history_is_saved_with_the_credentials_of_the_query_host(tmp_path):
+    state = cluster("restore_keys", backup_dir=str(tmp_path)).context("h2")
+    assert arguments(record("key_history.save", state, member_keys=sending()), "member_keys", "h1") == {
+        **connection("h1"),
+        "state": "saved",
+        "dest": ANY,
+        "stall_timeout": 33,
+    }
+
+
+def test_history_is_searched_for_the_selection_on_the_host_of_the_backup():
+    step = plan(cluster("restore_keys", check_mode=True, **SELECTION), "h3")
+    assert arguments(step, "member_keys searched", "h3") == {
+        "state": "searched",
+        "path": ON_HOST,
+        "patterns": PATTERNS,
+    }
 
 
 @pytest.mark.parametrize(("holder", "host", "source"), [("", "h1", {"src": ANY}), ("h3", "h3", {"path": ON_HOST})])

@@ -159,6 +159,14 @@ def test_reboot_asks_the_gate_and_records_the_dependents():
     assert step.args("member_service") == service_of("h3", "dependents_recorded")
 
 
+@pytest.mark.parametrize("is_foreign", [False, True])
+def test_disks_are_inspected_again_before_a_reboot(is_foreign):
+    run = foreign("reboot", supervisor=POD) if is_foreign else cluster("reboot")
+    state = run.context("h3", move={"host": "h3"})
+    expected = arguments(record("hosts.inspect_briefly", state), "etcd_host_info", "h3")
+    assert arguments(record("reboot.before", state), "etcd_host_info", "h3") == expected
+
+
 def test_rebooted_host_starts_its_member_and_the_other_units():
     step = record("reboot.after", rebooting())
     assert step.args("member_service started") == service_of("h3", "started")
