@@ -102,8 +102,9 @@ def back_up_or_copy(step: Step) -> Result:
     run = step.run
     result = {"backup_taker": run.batch[0]}
     if step.host == result["backup_taker"]:
-        with step.on(query_host(run)):
-            return {**backup.take(step), **result}
+        # `Step.on` would drop the result's `ran_on`.
+        step.host = query_host(run)
+        return {**backup.take(step), **result}
     step.when(step.may_write and run.plan["restore"], "the run replaces the members' data", keep=result)
     step.when(step.host != query_host(run), "the backup needs no space on this host", keep=result)
     step.when(run.observed["host"]["data_dir"]["state"] == DATA, "the host has a data directory", keep=result)

@@ -67,8 +67,9 @@ def test_the_first_host_has_its_own_options_for_a_backup_on_another_host():
     run = restoring(backup_dir="/b")
     run.of["h1"]["options"]["backup_dir"] = "/first"
     run.of["h1"]["observed"]["host"]["running"] = False
-    (call,) = back_up_or_copy("h1", run).calls
-    assert (call.host, call.args["dest"]) == ("h2", "/first")
+    step = back_up_or_copy("h1", run)
+    (call,) = step.calls
+    assert (call.host, call.args["dest"], step.result["ran_on"]) == ("h2", "/first", "h2")
     assert [bool(back_up_or_copy(host, run).calls) for host in ("h2", "h3")] == [False, True]
 
 
