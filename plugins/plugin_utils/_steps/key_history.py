@@ -13,10 +13,9 @@ from ...module_utils._core.backup.snapshots import Snapshot
 from ...module_utils._core.records.keys import KeyHistoryData
 from ...module_utils._core.role.data import key_history
 from ...module_utils._core.role.data.restore_source import older_backups_text
-from ...module_utils._operations.backup.backups import staging_file, store_snapshot
+from ...module_utils._operations.backup.backups import staging_file, store_snapshot, verify_fetched
 from ...module_utils._operations.backup.encrypted import store_encrypted
-from ...module_utils._operations.backup.snapshot_records import parse_members
-from ...module_utils._operations.backup.verification import path_error, require_unchanged
+from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.keys.history import search_history
 from .. import _plaintext
 from .._action import Result
@@ -80,9 +79,7 @@ def _take_snapshot(step: Step, path: str) -> Snapshot:
     """Takes a snapshot on the step's host, which verifies it, and fetches it to the controller's `path`."""
     Path(path).touch(0o600)
     call = step.etcd("member_keys", state="saved", dest=path, stall_timeout=step.run.options["stall_timeout"])
-    fields = step.call(call)["snapshot"]
-    require_unchanged(path, fields["sha256"], "the snapshot")
-    return Snapshot(**{**fields, "path": path, "members": parse_members(fields["members"])})
+    return verify_fetched(path, step.call(call)["snapshot"])
 
 
 def search(step: Step) -> KeyHistoryData:

@@ -10,6 +10,7 @@ import functools
 import glob
 import itertools
 import os
+import re
 import shutil
 import tempfile
 import time
@@ -35,12 +36,13 @@ from .snapshot_records import (
     time_text,
     write_record,
 )
-from .verification import path_error, read_copy
+from .verification import path_error, read_copy, read_snapshot
 
 # The name of a snapshot during its transfer.
 STAGING_NAME = "etcd-backup.db"
 _STAGING_PREFIX = ".arriving-"
-_METADATA_FIELDS = ("keys", "hash", "cluster_id", "member", "taken_at")
+_METADATA_FIELDS = ("hash", "cluster_id", "member", "taken_at")
+_SHA256 = re.compile("[0-9a-f]{64}")
 
 
 @contextlib.contextmanager
@@ -98,9 +100,17 @@ def staging_path(directory: str) -> str:
 
 
 def verify_fetched(fetched: str, metadata: t.Mapping[str, t.Any]) -> Snapshot:
-    """Requires a fetched file to be the snapshot that its host has verified and described. Raises Refused, OSError."""
+    """Requires a fetched file to be the snapshot that its host has verified and described. Raises Refused, OSError.
+
+    Ansible masks a password wherever it occurs in the host's result. If that affects the SHA-256 or the number of
+    keys, the file is verified in full instead.
+    """
     os.chmod(fetched, 0o600)
-    return read_copy(fetched, metadata["sha256"])._replace(**{name: metadata[name] for name in _METADATA_FIELDS})
+    if _SHA256.fullmatch(metadata["sha256"]) and isinstance(metadata["keys"], int):
+        snapshot = read_copy(fetched, metadata["sha256"])._replace(keys=metadata["keys"])
+    else:
+        snapshot = read_snapshot(fetched)
+    return snapshot._replace(**{name: metadata[name] for name in _METADATA_FIELDS})
 
 
 def store_snapshot(

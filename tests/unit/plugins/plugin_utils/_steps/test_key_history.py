@@ -25,7 +25,7 @@ from tests.unit.plugins.module_utils._core.role.data.test_key_restore import out
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
-from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SNAPSHOT
+from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SHA256, SNAPSHOT
 from tests.unit.plugins.plugin_utils._steps.test_protections import backup
 from tests.unit.plugins.plugin_utils._steps.test_replay import GAP, replays
 from tests.unit.plugins.plugin_utils._steps.test_restore_keys import selecting
@@ -109,8 +109,17 @@ def test_an_unusable_directory_is_refused_before_the_snapshot(directory, code):
     assert (step.outcome, step.calls) == (code, [])
 
 
+def test_a_password_in_the_checksum_does_not_cost_the_history(tmp_path):
+    def answer(call):
+        snapshot = sending()(call)["snapshot"]
+        return {"snapshot": {**snapshot, "sha256": "********" + snapshot["sha256"][3:]}}
+
+    assert read_snapshot(save(tmp_path, answer).result["path"]).sha256 == SHA256
+
+
 def test_a_damaged_transfer_leaves_no_file(tmp_path):
-    assert (save(tmp_path, sending(b"damaged")).outcome, files_in(tmp_path)) == ("snapshot_damaged", [])
+    damaged = SNAPSHOT.read_bytes()[:-32] + bytes(32)
+    assert (save(tmp_path, sending(damaged)).outcome, files_in(tmp_path)) == ("snapshot_damaged", [])
 
 
 def test_check_mode_takes_no_snapshot_and_urges_a_real_run(tmp_path):

@@ -12,6 +12,7 @@ import time
 from pathlib import Path
 
 import pytest
+from ansible.module_utils.common.parameters import remove_values
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import (
     Retention,
     Snapshot,
@@ -45,7 +46,7 @@ def test_damaged_download_is_refused_and_removed(tmp_path: Path):
     with staging_file(str(tmp_path), 9) as path:
         Path(path).write_bytes(b"truncated")
         with pytest.raises(Refused, match="is not an etcd snapshot"):
-            verify_fetched(path, {**METADATA, "sha256": SHA256})
+            verify_fetched(path, {**METADATA, "sha256": SHA256, "keys": 3})
     assert list(tmp_path.iterdir()) == []
 
 
@@ -55,6 +56,21 @@ def test_download_must_be_the_snapshot_that_its_host_has_verified(tmp_path: Path
     assert verify_fetched(path, verified._asdict()) == verified
     with pytest.raises(Refused) as raised:
         verify_fetched(path, verified._replace(sha256="0" * 64)._asdict())
+    assert raised.value.refusal.code == "snapshot_damaged"
+
+
+@pytest.mark.parametrize("field", ["sha256", "keys"])
+def test_password_in_the_description_of_a_download_leads_to_a_full_verification(tmp_path: Path, field: str):
+    path = Path(shutil.copy(SNAPSHOT, tmp_path / "fetched.db"))
+    verified = read_snapshot(str(path))._replace(**METADATA)
+    described = verified._asdict()
+    described[field] = remove_values(described[field], [str(described[field])[:3]])
+    assert described != verified._asdict()
+    assert verify_fetched(str(path), described) == verified
+
+    path.write_bytes(path.read_bytes()[:-32] + bytes(32))
+    with pytest.raises(Refused) as raised:
+        verify_fetched(str(path), described)
     assert raised.value.refusal.code == "snapshot_damaged"
 
 
