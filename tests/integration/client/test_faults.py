@@ -71,17 +71,19 @@ def test_a_host_without_a_name_in_the_dns(client, host):
 
 
 def test_an_answer_that_drips_costs_one_timeout(client, transport, clock):
+    # A gRPC client rejects the first bytes. If time passed, it could time out before it has read them.
+    seconds, code = (NEVER / 4, errors.TIMEOUT) if transport == "gateway" else (0, errors.NOT_ETCD)
+
     def drip(connection):
         """Each byte comes well within the timeout, and the whole answer does not."""
         connection.recv(65536)
         connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 100000\r\n\r\n")
         for _ in range(4):
-            clock.now += NEVER / 4
+            clock.now += seconds
             connection.sendall(b" ")
         servers.silent(connection)
 
     with servers.server(drip) as address:
-        code = errors.TIMEOUT if transport == "gateway" else errors.NOT_ETCD
         failed(code, client(f"http://{address}", request_timeout=NEVER).status)
 
 
