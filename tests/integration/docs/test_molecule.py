@@ -98,7 +98,9 @@ def podman(tmp_path):
     with tempfile.TemporaryDirectory(prefix="podman-") as short:
         # Without CAP_SYS_RESOURCE, Podman cannot apply its default limits.
         limits = 'default_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]'
-        settings.write_text(f'[containers]\n{limits}\n[engine]\ntmp_dir = "{short}/tmp"\n')
+        # The default, crun, does not run on a machine with hybrid cgroups.
+        runtime = 'runtime = "runc"' if shutil.which("runc") else ""
+        settings.write_text(f'[containers]\n{limits}\n[engine]\n{runtime}\ntmp_dir = "{short}/tmp"\n')
         storage.write_text(
             f'[storage]\ndriver = "overlay"\ngraphroot = "{tmp_path}/storage"\nrunroot = "{short}/run"\n'
         )

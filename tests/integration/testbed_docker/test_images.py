@@ -124,6 +124,14 @@ def test_a_build_that_fails_says_what_apt_said():
         build.run_build(engine, Image("node"), "base")
 
 
+def test_a_build_that_fails_before_apt_says_what_the_engine_said():
+    cause = "crun: cgroups in hybrid mode not supported"
+    engine: Any = Images(has=[], pull=[], build=[{"stream": f"{cause}\n: exit status 1\n"}, {"error": "exit status 1"}])
+    with pytest.raises(ImageError, match=cause) as raised:
+        build.run_build(engine, Image("node"), "base")
+    assert "apt" not in str(raised.value)
+
+
 def test_the_suites_mirrors_are_the_machines_own(monkeypatch):
     monkeypatch.setattr(bootstrap, "apt_targets", lambda: OURS)
     assert bootstrap.debian_sources("trixie") == [

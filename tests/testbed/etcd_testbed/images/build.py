@@ -119,16 +119,20 @@ def run_build(client: docker.DockerClient, image: Image, base: str) -> None:
     ):
         output.extend(event.get("stream", "").splitlines())
         if "error" in event:
-            cause = next((line for line in reversed(output) if line.startswith("E:")), "")
-            raise ImageError(
-                f"{image.name}: {event['error']} {cause}",
-                "run the build again, or check that apt works on this machine",
-            )
+            raise _build_error(f"{image.name}: {event['error']}", list(output))
         if time.monotonic() > deadline:
             raise ImageError(
                 f"{image.name}: not built after {BUILD_TIMEOUT} s; last output: {output[-1] if output else 'none'}",
                 "check the Debian mirror",
             )
+
+
+def _build_error(summary: str, output: list[str]) -> ImageError:
+    """Returns the error of a failed build, with apt's last error or else the end of the output."""
+    apt_errors = [line for line in output if line.startswith("E:")]
+    if apt_errors:
+        return ImageError(f"{summary} {apt_errors[-1]}", "run the build again, or check that apt works on this machine")
+    return ImageError(" ".join([summary, *output[-3:]]), "check that the engine can run a container, and build again")
 
 
 def remove(client: docker.DockerClient, tell: t.Callable[[str], None]) -> None:
