@@ -63,6 +63,11 @@ def stored_votes(member: Member) -> tuple[int, ...]:
     return read_votes(str(member.data_dir), "", read_database(str(member.data_dir)).lost_votes).lost
 
 
+def other_stored_votes(cluster: Cluster, expected: tuple[int, ...]) -> str | None:
+    found = {member.name: stored_votes(member) for member in cluster.live}
+    return None if set(found.values()) == {expected} else str(found)
+
+
 @pytest.mark.expensive
 @pytest.mark.parametrize("version", one_of_each_minor("3.5"))
 def test_the_outdated_database_of_a_voter_that_returns_by_snapshot_costs_no_vote(version):
@@ -110,7 +115,8 @@ def test_a_member_that_has_lost_its_vote_does_not_count_until_it_is_rebuilt(clus
     assert [concern["code"] for concern in state["concerns"]] == ["no_fault_tolerance", "vote_lost"]
     assert (promotion.refusal, transfer.refusal, stop.refusal) == ("not_a_voter", "not_a_voter", "would_lose_quorum")
     assert {step_of(run.json) for run in (promotion, transfer, stop)} == {findings(state)["vote_lost"]["next_step"]}
-    assert set(map(stored_votes, cluster.live)) == {(member.member_id,)}
+    # etcd commits its database in batches.
+    waiting.until("every database to have the lost vote", lambda: other_stored_votes(cluster, (member.member_id,)))
 
     rebuild(cluster, member)
     restart_all(cluster)
