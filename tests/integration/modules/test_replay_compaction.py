@@ -54,6 +54,8 @@ def test_a_replayed_backup_has_only_its_current_keys(version, ends_with_compacti
 def test_a_few_free_pages_are_dropped_only_near_the_quota(version, tmp_path):
     with Cluster(1, version=version) as cluster:
         put_many(cluster, "key", 20 * KEYS, VALUE)
+        # The number of free pages depends on how etcd has batched the writes.
+        cluster.etcdctl("defrag")
         backup = save(cluster, tmp_path / "backup.db")
         cluster.etcdctl("del", "key0")
         expected = save(cluster, tmp_path / "expected.db")
