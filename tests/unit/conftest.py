@@ -1,11 +1,12 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Unit tests connect only to loopback addresses. The addresses of their scripted members may be someone's hosts."""
+"""Isolates the unit tests from other hosts and from the speed of the disk."""
 
 from __future__ import annotations
 
 import ipaddress
+import os
 import socket
 
 import pytest
@@ -20,7 +21,7 @@ def _is_loopback(host):
 
 @pytest.fixture(scope="module", autouse=True)
 def _blocked_addresses():
-    """Refuses every other connection, and collects its address."""
+    """Refuses and collects connections outside loopback. The scripted members' addresses may be someone's hosts."""
     blocked = []
     connect = socket.socket.connect
 
@@ -42,3 +43,11 @@ def _fail_on_blocked_connections(_blocked_addresses):
     addresses = _blocked_addresses.copy()
     _blocked_addresses.clear()
     assert addresses == [], "replace the function that opens this connection"
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _without_fsync():
+    """A test of durability replaces fsync again, for example with `StrictDisk`."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(os, "fsync", lambda _descriptor: None)
+        yield

@@ -10,7 +10,6 @@ import shutil
 import time
 from pathlib import Path
 from types import SimpleNamespace
-from unittest import mock
 
 import pytest
 from ansible.module_utils.basic import AnsibleModule
@@ -35,9 +34,7 @@ in_both_modes = pytest.mark.parametrize("check_mode", [False, True])
 def run_task(module, check_mode=False, **options):
     """Runs a module in this process. Options may contain paths, and those that are None are left out."""
     given = {name: value for name, value in options.items() if value is not None}
-    # A test that has replaced fsync wants to see its calls.
-    with mock.patch.object(os, "fsync", mock.Mock() if inspect.isbuiltin(os.fsync) else os.fsync):
-        result = run_main(module, json.loads(json.dumps(given, default=os.fspath)), check_mode)
+    result = run_main(module, json.loads(json.dumps(given, default=os.fspath)), check_mode)
     assert "internal module error" not in result.json.get("msg", ""), result
     return result
 

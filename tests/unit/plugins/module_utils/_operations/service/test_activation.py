@@ -89,11 +89,6 @@ class Host:
             Activation(self.run, change, 0).resolve()
 
 
-@pytest.fixture(autouse=True)
-def _without_fsync(monkeypatch):
-    monkeypatch.setattr(os, "fsync", lambda _descriptor: None)
-
-
 def kill_at(step, patch, host):
     calls = itertools.count()
 
