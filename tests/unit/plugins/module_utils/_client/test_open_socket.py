@@ -72,5 +72,6 @@ def test_a_server_that_still_performs_handshakes_has_rejected_the_client(transpo
     assert failure_of(transport, [close_after_request] * 2) == (errors.TLS_ERROR, True)
 
 
+@pytest.mark.slow
 def test_a_slow_server_is_not_down(transport):
     assert failure_of(transport, [close_after_request, stay_silent]) == (errors.TLS_ERROR, True)

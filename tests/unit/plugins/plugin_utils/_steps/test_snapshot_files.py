@@ -174,6 +174,7 @@ def test_any_other_backup_is_read_on_the_controller_and_uploaded_only_to_replay_
     assert (restore.outcome, restore.transfers) == ("ok", expected)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("form", "holder"), [("snapshot", ""), ("snapshot", "h2"), ("encrypted", "h2")])
 @pytest.mark.parametrize(("entry_point", "file_count"), [("restore", 1), ("restore_keys", 2)])
 @pytest.mark.parametrize("check_mode", [False, True])

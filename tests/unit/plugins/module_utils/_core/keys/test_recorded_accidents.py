@@ -103,6 +103,7 @@ def requested_keys(history):
     return sorted(key for key in history.lost_keys() if "/carts/" not in key)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("load", [0, 1, 4])
 @pytest.mark.parametrize("name", NAMES)
 def test_an_accident_is_one_group_whose_command_restores_it(search, name, load, seed):
@@ -116,6 +117,7 @@ def test_an_accident_is_one_group_whose_command_restores_it(search, name, load, 
     assert not [key for key in restored if "/ci/" in key or key.startswith(("/jobs/", "/locks/"))]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("scale", [1, 4])
 @pytest.mark.parametrize("name", sorted(set(NAMES) - {"etcdctl-key", "kubectl-orphan"}))
 def test_an_accident_with_several_keys_comes_first(search, name, scale, seed):
@@ -131,6 +133,7 @@ def test_the_marks_of_encrypted_objects_are_inferred(search, name, seed):
     assert history.lost_keys() <= restored_by(command, history)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_the_list_leads_to_an_accident_that_larger_ones_hide(search, name, seed):
     history = History(name, seed, load=0, others=6)

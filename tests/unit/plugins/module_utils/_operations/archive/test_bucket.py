@@ -410,6 +410,7 @@ def test_listing_decrypts_two_increments_of_each_series_and_no_backup(encrypted,
     assert encrypted.restored() == "abcdefgh"
 
 
+@pytest.mark.slow
 def test_damaged_header_of_any_one_file_is_not_taken_for_another_key(encrypted):
     for path in list(encrypted.root.glob("*/*")):
         intact = path.read_bytes()
@@ -444,6 +445,7 @@ def test_unreadable_directory_is_not_absent(bucket, monkeypatch):
     assert (bucket.restored(), bucket.restored(label="2")) == ("path_unusable", "abcdef")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(25))
 def test_random_bucket_restores_all_that_its_intact_files_reach_or_shows_a_gap(tmp_path, monkeypatch, seed):
     draw = random.Random(seed)

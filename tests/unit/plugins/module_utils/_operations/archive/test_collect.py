@@ -67,6 +67,7 @@ def test_truncated_increment_is_a_gap(host, number, reachable, size):
     assert gap_after(host) == reachable
 
 
+@pytest.mark.slow
 def test_no_changed_byte_gives_other_writes(archiving):
     host = archiving("n1", "cd")
     (path,) = host.increments

@@ -53,6 +53,7 @@ def assert_no_fork(host, backup, values):
     assert host.collect(backup)["fork"] == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "continued", ["E", "EF", "EFG", "E F G H", "EF G", "E FGHI", "EFGHIJ", "EFGHIJKL", "EF GHI JKLM"]
 )
@@ -352,6 +353,7 @@ class Hosts:
                 shutil.copy(path, self.all[0].offsite)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("continued", ["E1F2G3", "EFGHIJK321", "E2", "EF3GHIJKL1"])
 @pytest.mark.parametrize("abandoned", ["e2f3g1h2", "efgh123", "e3"])
 def test_three_reverted_members(tmp_path, monkeypatch, abandoned, continued):
