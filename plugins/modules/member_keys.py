@@ -97,7 +97,11 @@ conflicts:
   description: The allocated values, such as cluster IPs, that restored Kubernetes objects share with other objects.
   type: list
   elements: dict
-  returned: with RV(outcomes)
+  returned: with RV(outcomes), unless a write has failed
+has_stayed:
+  description: Whether the cluster has at least one selected key as in the source.
+  type: bool
+  returned: when O(state=written), unless a write has failed
 found:
   description: The groups of deletions in the history, its range of revisions, and the writes to the selected keys.
   type: dict

@@ -74,7 +74,7 @@ WRITTEN = {
     "member_keys planned": {**_KEYS, "changed": False, "owned": [], "managers": {}, "staged": PLANNED_WRITES},
     "member_keys saved": {"changed": False},
     "member_keys searched": {"changed": False, "found": EMPTY_HISTORY},
-    "member_keys written": {**_KEYS, "changed": True},
+    "member_keys written": {**_KEYS, "changed": True, "has_stayed": True},
     "member_replay": {"changed": False, "logs": [], "earlier": {"records": [], "saved": [], "initial_revision": None}},
     "member_replay applied": {"changed": False, "staged": REPLAYED, "verified_index": 20, **_DESCRIBED},
     "member_replay collected": {"changed": False, "archive": ARCHIVE, "staged": BUNDLE},

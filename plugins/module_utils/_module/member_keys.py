@@ -21,14 +21,15 @@ from .._operations.backup.verification import path_error, require_unchanged
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.unauthenticated import with_metrics
+from .._operations.cluster.waiting import Clock
 from .._operations.keys.conflicts import ConflictSearch
 from .._operations.keys.history import search_history
 from .._operations.keys.keyspace import Keyspace
 from .._operations.keys.kubernetes import PlanReview, layout_of
-from .._operations.keys.recheck import count_gone, find_new_conflicts, settling_seconds
+from .._operations.keys.recheck import count_gone, find_new_conflicts, has_any_stayed, settling_seconds
 from .._operations.keys.restore import Writer, plan_writes
 from .._operations.keys.selection import select_keys
-from .._operations.keys.spool import read_records
+from .._operations.keys.spool import read_records, read_writes
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, connection_of
 from .results import Result, failure_result, run_module
 
@@ -99,7 +100,7 @@ def _stage_snapshot(params: Params, pool: EndpointPool) -> Result:
 
 
 def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
-    """Compares a backup's selected keys with the cluster, and saves the needed writes in the file `staging`.
+    """Compares a backup's selected keys with the cluster, and saves the plan in the file `staging`.
 
     The keys are selected from the backup at `path`. Without `path`, `staging` must already hold them. Raises Refused.
     """
@@ -141,18 +142,27 @@ def _write_keys(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
     A failure is returned in the result, together with the keys that were written before it.
     """
     if check_mode:
-        return {"changed": os.path.getsize(params["path"]) > 0, "outcomes": {}}
+        with open(params["path"], "rb") as plan:
+            return {"changed": any(read_writes(plan)), "outcomes": {}}
     keyspace = Keyspace(pool, params["wait_timeout"])
     writer = Writer(keyspace)
-    result: Result = {"conflicts": []}
-    layout = layout_of(params["managers"])
+    result: Result = {}
     try:
         with open(params["path"], "rb") as plan:
-            writer.write(read_records(plan), params["backup_revision"])
-            if rules.has_writes(writer.tally.outcomes) and rules.TOO_LARGE not in writer.tally.outcomes:
-                pool.clock.sleep(settling_seconds(read_records(plan)))
-                count_gone(keyspace, read_records(plan), layout, writer.tally)
-                result["conflicts"], result["warnings"] = find_new_conflicts(keyspace, read_records(plan), layout)
+            writer.write(read_writes(plan), params["backup_revision"])
+            if rules.TOO_LARGE not in writer.tally.outcomes:
+                result = _recheck(keyspace, pool.clock, plan, writer, params)
     except (Refused, EtcdError) as cause:
         result.update(failed=True, **failure_result(cause))
     return {**result, "changed": rules.has_writes(writer.tally.outcomes), "outcomes": writer.tally.outcomes}
+
+
+def _recheck(keyspace: Keyspace, clock: Clock, plan: t.IO[bytes], writer: Writer, params: Params) -> Result:
+    """Lets the clients react to the written keys, and returns what has become of the selected ones."""
+    layout = layout_of(params["managers"])
+    if rules.has_writes(writer.tally.outcomes):
+        clock.sleep(settling_seconds(read_writes(plan)))
+        count_gone(keyspace, read_writes(plan), layout, writer.tally)
+    conflicts, warnings = find_new_conflicts(keyspace, read_writes(plan), layout)
+    has_stayed = has_any_stayed(keyspace, read_records(plan), writer.skipped)
+    return {"conflicts": conflicts, "warnings": warnings, "has_stayed": has_stayed}

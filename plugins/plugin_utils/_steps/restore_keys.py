@@ -89,6 +89,7 @@ def plan(step: Step) -> Result:
         step.add_plan(text)
     else:
         step.show(text)
+    step.require(key_restore.check_any_restored(run, planned["outcomes"]))
     takes_backup = key_restore.takes_backup(run, planned["outcomes"])
     reviewed = protections.review(step, takes_backup)
     return {**planned, "takes_backup": takes_backup, "text": text, "verification": verification, **reviewed}
@@ -199,10 +200,10 @@ def _select_on_controller(step: Step, source: HostFile | None) -> Result:
 
 @writes(KEYS_HOST)
 def write(step: Step) -> Result:
-    """Writes the restored keys to the cluster. Fails if one is too large, or does not survive in Kubernetes."""
+    """Writes the restored keys to the cluster. Fails if one is too large or is lost in Kubernetes, or if none stays."""
     run = step.run
     planned = run.key_plan
-    step.when(step.may_write and has_writes(planned["outcomes"]), "keys are to be written", keep={"outcomes": {}})
+    step.when(step.may_write, "this is not check mode", keep={"outcomes": {}})
     args = {
         "state": "written",
         "path": planned["file"]["path"],
@@ -217,4 +218,5 @@ def write(step: Step) -> Result:
     step.verify(key_restore.size_failure(result["outcomes"]))
     step.verify(key_restore.loss_failure(result["outcomes"]))
     step.verify(key_restore.conflict_failure(run, result["conflicts"]))
+    step.verify(key_restore.absence_failure(result["outcomes"], result["has_stayed"]))
     return result

@@ -38,6 +38,8 @@ GONE = "gone"
 # Like GONE, for a Kubernetes object that no controller brings back.
 OBJECT_LOST = "object_lost"
 
+# The `mod_revision` of a selected key that the plan leaves alone.
+NO_WRITE = -1
 SHOWN_NAMES = 10
 _NAMES_IN_SENTENCE = 3
 # The overhead of a stored key: its revision, its other fields and its element in a page.
@@ -59,6 +61,10 @@ class Record(t.NamedTuple):
     @property
     def size(self) -> int:
         return len(self.key) + len(self.value) + _RECORD_BYTES
+
+    @property
+    def is_write(self) -> bool:
+        return self.mod_revision != NO_WRITE
 
     def __repr__(self) -> str:
         return f"Record({self.key!r})"

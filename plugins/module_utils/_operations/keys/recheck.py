@@ -43,6 +43,19 @@ def count_gone(keyspace: Keyspace, records: t.Iterable[Record], layout: Layout, 
                 tally.add(rules.OBJECT_LOST, record.key)
 
 
+def has_any_stayed(keyspace: Keyspace, records: t.Iterable[Record], skipped: t.Container[bytes]) -> bool:
+    """Returns whether the cluster has any selected key as in the source. Raises Refused and EtcdError."""
+    for batch in keyspace.batches(records):
+        for record, live in zip(batch, keyspace.compare(batch)):
+            # Controllers update an object as soon as it is back.
+            is_written_object = record.is_write and record.key not in skipped and metadata_of(record.value)
+            if live.has_same_value or (
+                is_written_object and live.mod_revision and not _is_gone(keyspace, record, live)
+            ):
+                return True
+    return False
+
+
 def find_new_conflicts(
     keyspace: Keyspace, records: t.Iterable[Record], layout: Layout
 ) -> tuple[list[ConflictData], list[str]]:

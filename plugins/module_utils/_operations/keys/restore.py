@@ -22,10 +22,10 @@ from .spool import create_private_file, read_records, write_record
 def plan_writes(
     keyspace: Keyspace, selected: str, dest: str, may_overwrite: bool, reviews: t.Sequence[PlanReview | ConflictSearch]
 ) -> tuple[Outcomes, int]:
-    """Compares the records in the file `selected` with the cluster, and saves those to write in the file `dest`.
+    """Compares the records in the file `selected` with the cluster, and saves the plan in the file `dest`.
 
-    Each saved record has its key's current revision as a guard. Returns the planned outcomes, and the size of the saved
-    records. Changes nothing in the cluster.
+    Each saved record has its key's current revision as a guard, or NO_WRITE. Returns the planned outcomes, and the size
+    of the records to write. Changes nothing in the cluster.
     """
     tally = Tally()
     size = 0
@@ -40,6 +40,8 @@ def plan_writes(
                 if outcome in (rules.CREATE, rules.OVERWRITE):
                     write_record(plan, record._replace(mod_revision=live.mod_revision))
                     size += record.size
+                else:
+                    write_record(plan, record._replace(mod_revision=rules.NO_WRITE))
     return tally.outcomes, size
 
 
@@ -49,6 +51,7 @@ class Writer:
     def __init__(self, keyspace: Keyspace) -> None:
         self._keyspace = keyspace
         self.tally = Tally()
+        self.skipped: set[bytes] = set()
 
     def write(self, records: t.Iterable[Record], backup_revision: int | None = None) -> None:
         """Writes the records to the cluster, and counts their outcomes. Raises Refused and EtcdError.
@@ -65,7 +68,7 @@ class Writer:
         """Yields the records that overwrite no value newer than `revision`, and counts the others as changed."""
         for record in records:
             if revision is not None and record.mod_revision > revision:
-                self.tally.add(rules.CHANGED_SINCE_PLAN, record.key)
+                self._skip(record, rules.CHANGED_SINCE_PLAN)
             else:
                 yield record
 
@@ -97,7 +100,7 @@ class Writer:
         A batch of one key cannot be split, so that key is counted under `outcome` and is not written.
         """
         if len(batch) == 1:
-            self.tally.add(outcome, batch[0].key)
+            self._skip(batch[0], outcome)
             return []
         middle = len(batch) // 2
         self.write(batch[:middle])
@@ -113,8 +116,12 @@ class Writer:
                 # After a lost response, the guards fail because the first attempt has succeeded.
                 self._count_written(record)
             else:
-                self.tally.add(rules.CHANGED_SINCE_PLAN, record.key)
+                self._skip(record, rules.CHANGED_SINCE_PLAN)
         return remaining
+
+    def _skip(self, record: Record, outcome: str) -> None:
+        self.tally.add(outcome, record.key)
+        self.skipped.add(record.key)
 
     def _count_written(self, record: Record) -> None:
         """Counts a written key as overwritten if it existed when the restore was planned, or else as created."""

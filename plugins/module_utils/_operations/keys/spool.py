@@ -39,6 +39,11 @@ def read_records(file: t.IO[bytes]) -> t.Iterator[Record]:
         yield Record(_read_exactly(file, key_size), _read_exactly(file, value_size), lease, mod_revision)
 
 
+def read_writes(plan: t.IO[bytes]) -> t.Iterator[Record]:
+    """Yields the records that a plan writes. Raises OSError."""
+    return (record for record in read_records(plan) if record.is_write)
+
+
 def _read_exactly(file: t.IO[bytes], size: int) -> bytes:
     content = file.read(size)
     if len(content) < size:

@@ -221,6 +221,9 @@ def test_a_changed_key_is_overwritten_only_with_consent_and_after_a_backup(site,
     report = play_in_shell(site, "restore", *source, restore_keys="/config/*")
     assert "/config/key0" in report
     consent = re.search(r"-e etcd_cluster_accept=\w+", report)[0].split()
+    refused = site.failure("restore", "--check", *source, restore_keys="/config/key0")
+    assert refused["refusal"]["code"] == "keys_differ"
+    assert consent[1] in step_of(refused)
     play_in_shell(site, "restore", "--check", *source, *consent, restore_keys="/config/*")
     assert revision(site) == start
     assert backups(site) == saved

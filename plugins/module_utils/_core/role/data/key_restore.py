@@ -103,7 +103,19 @@ def planned_notes(run: Run) -> t.Iterator[str]:
     if not run.options.get("restore_keys"):
         yield "No key was restored, because etcd_cluster_restore_keys is not set. Run the command of a listed group."
         return
-    planned = run.key_plan["outcomes"]
+    yield from _unrestored_notes(run, run.key_plan["outcomes"])
+
+
+def check_any_restored(run: Run, planned: Outcomes) -> t.Iterator[Refusal]:
+    """Refuses a plan after which no selected key would have the value of the source."""
+    notes = " ".join(_unrestored_notes(run, planned))
+    if notes and not keys.has_writes(planned) and keys.SAME not in planned:
+        code = codes.NO_KEYS_SELECTED if set(planned) == {keys.LEASE_GONE} else codes.KEYS_DIFFER
+        yield Refusal(code, "none of the selected keys would be restored", notes)
+
+
+def _unrestored_notes(run: Run, planned: Outcomes) -> t.Iterator[str]:
+    """Yields the cause and the next step for each kind of selected key that the plan does not restore."""
     accepted = ",".join([*run.options["accept"], codes.KEYS_DIFFER])
     if keys.TERMINATING in planned:
         yield (
@@ -116,7 +128,8 @@ def planned_notes(run: Run) -> t.Iterator[str]:
             f"is wrong, select its key and add -e etcd_cluster_accept={accepted} to overwrite it."
         )
     if keys.REASSIGNED in planned:
-        yield f"Kept {describe_key_count(planned[keys.REASSIGNED])}, which Kubernetes has given to another object."
+        reassigned = describe_key_count(planned[keys.REASSIGNED])
+        yield f"Kubernetes has given {reassigned} to another object. To restore such a key, make that object give it up."
     if keys.LEASE_GONE in planned:
         without_lease = describe_key_count(planned[keys.LEASE_GONE])
         yield f"The lease is gone for {without_lease}. Its client must write such a key again."
@@ -164,6 +177,18 @@ def loss_failure(written: Outcomes) -> Failure | None:
     lost = describe_key_count(written[keys.OBJECT_LOST], SHOWN_NAMES)
     message = f"after the restore, Kubernetes has deleted, replaced or begun to delete {lost}"
     return Failure(VERIFICATION_FAILED, message, collector.AFTER_LOSS)
+
+
+def absence_failure(written: Outcomes, has_stayed: bool) -> Failure | None:
+    """Returns a failure unless the cluster has a selected key as in the source."""
+    if has_stayed:
+        return None
+    return Failure(
+        VERIFICATION_FAILED,
+        f"the run has written {count_text(keys.count_writes(written))}, but no selected key has the source's value "
+        "now. Clients have changed or deleted them, or their leases have ended",
+        "Unless the clients were meant to consume these keys, stop those clients, and run this again.",
+    )
 
 
 def conflict_failure(run: Run, found: t.Sequence[ConflictData]) -> Failure | None:

@@ -445,6 +445,59 @@ def test_keys_that_are_gone_some_seconds_later_are_named(tmp_path, store, backup
     assert names(write(tmp_path)) == {outcome: [key.decode()] for outcome in ("create", *outcomes)}
 
 
+@pytest.mark.parametrize(
+    ("key", "saved", "later", "has_stayed"),
+    [
+        (b"/jobs/1", b"saved", b"saved", True),
+        (b"/jobs/1", b"saved", b"newer", False),
+        (b"/jobs/1", b"saved", None, False),
+        (POD, built_in("p"), built_in("p", "a new owner"), True),
+        (POD, built_in("p"), built_in("p", is_marked=True), False),
+        (POD, built_in("p"), built_in("another"), False),
+        (POD, built_in("p"), None, False),
+        (SECRET, ENCRYPTED, ENCRYPTED + b"newer", True),
+    ],
+)
+def test_a_key_stays_with_its_value_and_an_object_with_its_uid(tmp_path, store, backup, key, saved, later, has_stayed):
+    save(backup, {key: saved})
+    plan(tmp_path, patterns=["*"])
+    store.cluster.clock.sleep = lambda _seconds: store.put(key, later) if later else store.keys.pop(key)
+    assert write(tmp_path)["has_stayed"] is has_stayed
+
+
+@pytest.mark.parametrize(
+    ("deleted", "has_stayed"),
+    [([b"/app/missing"], True), ([b"/app/same"], True), ([b"/app/missing", b"/app/same"], False)],
+)
+def test_one_key_that_stays_is_enough_even_if_it_was_not_written(tmp_path, store, deleted, has_stayed):
+    plan(tmp_path)
+    store.cluster.clock.sleep = lambda _seconds: [store.keys.pop(key) for key in deleted]
+    assert write(tmp_path)["has_stayed"] is has_stayed
+
+
+def test_a_repeated_run_finds_its_keys_without_a_pause(tmp_path, store):
+    plan(tmp_path, patterns=["/app/same"])
+    assert (write(tmp_path)["has_stayed"], store.cluster.clock.pauses) == (True, [])
+
+
+@pytest.mark.parametrize("value", [b"saved", built_in("e")])
+def test_a_key_that_ends_with_its_lease_has_not_stayed(tmp_path, store, backup, value):
+    backup.write_bytes(DatabaseTree({"key": [put_record(2, POD, value, LIVE_LEASE)], "meta": []}).content)
+    plan(tmp_path, patterns=["*"])
+    store.cluster.clock.sleep = lambda _seconds: (store.keys.pop(POD), store.live_leases.clear())
+    written = write(tmp_path)
+    assert (list(names(written)), written["has_stayed"]) == (["create"], False)
+
+
+@pytest.mark.parametrize(("accept", "backup_revision"), [([], None), (["keys_differ"], None), (["keys_differ"], 1)])
+def test_the_uid_of_an_object_that_was_not_written_proves_nothing(tmp_path, store, backup, accept, backup_revision):
+    save(backup, {SECRET: built_in("s")})
+    store.put(SECRET, built_in("s", "wrong"))
+    plan(tmp_path, patterns=["*"], accept=accept)
+    store.put(SECRET, built_in("s", "still wrong"))
+    assert write(tmp_path, backup_revision=backup_revision)["has_stayed"] is False
+
+
 @pytest.mark.parametrize("prefix", [b"/openshift.io/", b"/aggregated/"])
 def test_an_object_below_another_prefix_needs_its_namespace(tmp_path, store, backup, prefix):
     save(backup, {NAMESPACE: built_in("n"), prefix + b"routes/shop/web": built_in("r")})

@@ -75,9 +75,16 @@ def test_the_wal_is_compared_with_the_backup_before_the_keys_are_planned(check_m
     ],
 )
 def test_only_writes_are_a_change_and_only_overwrites_need_a_backup(outcome, backs_up, changed, takes_backup):
-    step = plan(selecting(backup_before_change=backs_up), outcomes(**{outcome: 2}))
+    step = plan(selecting(backup_before_change=backs_up), outcomes(**{"same": 1, outcome: 2}))
     assert (step.result["changed"], step.result["takes_backup"]) == (changed, takes_backup)
     assert step.result["text"] in (step.result["diff"]["prepared"] if changed else step.shown)
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_a_plan_that_restores_nothing_is_shown_and_refused(check_mode):
+    step = plan(selecting(check_mode=check_mode), outcomes(lease_gone=2))
+    assert (step.outcome, step.result["changed"]) == ("no_keys_selected", False)
+    assert "/lease_gone/1" in step.shown[-1]
 
 
 @pytest.mark.parametrize(("outcome", "code"), [("create", "ok"), ("overwrite", "recipients_missing")])
@@ -185,12 +192,19 @@ def test_the_keys_are_written_by_the_host_that_has_the_plan(outcome):
     assert (step.outcome, step.result["changed"], step.result["outcomes"]) == ("ok", True, written)
 
 
-@pytest.mark.parametrize(
-    ("planned", "check_mode"), [(outcomes(create=1), True), (outcomes(same=1, different=1, lease_gone=1), False)]
-)
-def test_check_mode_and_an_empty_plan_write_nothing(planned, check_mode):
-    step = write(planned, check_mode=check_mode)
+def test_check_mode_writes_nothing():
+    step = write(outcomes(create=1), check_mode=True)
     assert (step.outcome, step.calls, step.result["outcomes"]) == ("idle", [], {})
+
+
+def test_a_plan_without_writes_is_verified_and_is_no_change():
+    step = write(outcomes(same=1, different=1, lease_gone=1), {"changed": False})
+    assert (step.outcome, step.labels, step.result["changed"]) == ("ok", ["member_keys written"], False)
+
+
+@pytest.mark.parametrize("written", [outcomes(create=2, gone=2), outcomes(lease_gone=2), {}])
+def test_the_run_fails_if_no_key_stays(written):
+    assert write(outcomes(create=2), {"outcomes": written, "has_stayed": False}).outcome == "verification_failed"
 
 
 def test_an_interruption_keeps_its_code_and_counts_the_written_keys():

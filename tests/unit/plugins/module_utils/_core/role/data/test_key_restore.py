@@ -122,3 +122,25 @@ def test_the_summary_names_ten_keys_that_are_gone_again():
 def test_a_list_ends_with_the_variable_that_it_lacks():
     (note,) = preview_notes(copying(restore_keys=[]).context())
     assert "etcd_cluster_restore_keys" in note
+
+
+@pytest.mark.parametrize(
+    ("planned", "codes"),
+    [
+        *((outcomes(**{outcome: 1}, different=1, lease_gone=1), []) for outcome in ("create", "overwrite", "same")),
+        *((outcomes(**{outcome: 1}), ["keys_differ"]) for outcome in ("different", "terminating", "reassigned")),
+        (outcomes(different=1, lease_gone=1), ["keys_differ"]),
+        (outcomes(lease_gone=1), ["no_keys_selected"]),
+    ],
+)
+def test_a_plan_must_leave_a_key_with_the_value_of_the_source(planned, codes):
+    refusals = list(key_restore.check_any_restored(copying().context(), planned))
+    assert [refusal.code for refusal in refusals] == codes
+    assert all(f"/{outcome}/0" in refusal.next_step for refusal in refusals for outcome in planned)
+
+
+@pytest.mark.parametrize("outcome", ["different", "terminating"])
+def test_the_refusal_of_differing_keys_keeps_the_other_consents(outcome):
+    run = copying(accept=["other_cluster_backup"])
+    (refusal,) = key_restore.check_any_restored(run.context(), outcomes(**{outcome: 1}))
+    assert "etcd_cluster_accept=other_cluster_backup,keys_differ" in refusal.next_step

@@ -1,0 +1,6 @@
+---
+bugfixes:
+  - >-
+    etcd_cluster role - ``restore_keys`` succeeded although no selected key had the source's value at its end. It is now
+    refused with ``keys_differ`` or ``no_keys_selected`` if the plan shows that, and otherwise fails with
+    ``verification_failed``.
