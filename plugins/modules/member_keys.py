@@ -24,7 +24,7 @@ options:
       - V(saved) takes a snapshot, which is fetched to O(dest). It does so in check mode too.
       - V(searched) lists the deletions in a database's own history.
       - V(planned) compares the selected keys with the cluster, and saves the necessary writes in a temporary file.
-      - V(written) applies such a file, and reads the keys again some seconds later.
+      - V(written) applies such a file, waits until Kubernetes has reserved its ports and addresses, and reads it back.
     type: str
     choices: [saved, searched, planned, written]
     required: true
@@ -69,7 +69,7 @@ options:
     description: The revision of the backup before the change. No later value is overwritten.
     type: int
   wait_timeout:
-    description: The seconds for which a request is retried.
+    description: The seconds for which a request is retried, and by which a reservation in Kubernetes may be late.
     type: float
     default: 120
   keep_staged:

@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Kubernetes objects as the API server stores them, with only the fields that a key restore reads."""
 
+import base64
 import json
 
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
@@ -35,6 +36,10 @@ def lease(holder, renewed_at=0):
 def stored_as(encoding, kind, **fields):
     """Returns an object with these fields, as `json` or as the Protobuf message `kind`."""
     if encoding == "json":
-        return json.dumps({"metadata": {"uid": "u"}, **fields}).encode()
+        return json.dumps({"metadata": {"uid": "u"}, **fields}, default=_base64).encode()
     metadata = encode("KubernetesObject", {"metadata": {"uid": "u"}})
     return b"k8s\0" + encode("KubernetesUnknown", {"raw": metadata + encode(kind, fields)})
+
+
+def _base64(content):
+    return base64.b64encode(content).decode()

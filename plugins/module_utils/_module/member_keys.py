@@ -26,7 +26,13 @@ from .._operations.keys.conflicts import ConflictSearch
 from .._operations.keys.history import search_history
 from .._operations.keys.keyspace import Keyspace
 from .._operations.keys.kubernetes import PlanReview, layout_of
-from .._operations.keys.recheck import count_gone, find_new_conflicts, has_any_stayed, settling_seconds
+from .._operations.keys.recheck import (
+    await_reservations,
+    count_gone,
+    find_new_conflicts,
+    has_any_stayed,
+    settling_seconds,
+)
 from .._operations.keys.restore import Writer, plan_writes
 from .._operations.keys.selection import select_keys
 from .._operations.keys.spool import read_records, read_writes
@@ -160,9 +166,14 @@ def _write_keys(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
 def _recheck(keyspace: Keyspace, clock: Clock, plan: t.IO[bytes], writer: Writer, params: Params) -> Result:
     """Lets the clients react to the written keys, and returns what has become of the selected ones."""
     layout = layout_of(params["managers"])
-    if rules.has_writes(writer.tally.outcomes):
+    has_written = rules.has_writes(writer.tally.outcomes)
+    if has_written:
         clock.sleep(settling_seconds(read_writes(plan)))
+    for key in await_reservations(keyspace, clock, read_records(plan), layout, params["wait_timeout"]):
+        writer.tally.add(rules.UNRESERVED, key)
+    if has_written:
         count_gone(keyspace, read_writes(plan), layout, writer.tally)
-    conflicts, warnings = find_new_conflicts(keyspace, read_writes(plan), layout)
-    has_stayed = has_any_stayed(keyspace, read_records(plan), writer.skipped)
-    return {"conflicts": conflicts, "warnings": warnings, "has_stayed": has_stayed}
+    return {
+        "conflicts": find_new_conflicts(keyspace, read_records(plan), layout),
+        "has_stayed": has_any_stayed(keyspace, read_records(plan), writer.skipped),
+    }

@@ -211,6 +211,8 @@ def write(step: Step) -> Result:
         "backup_revision": run.backup_run["snapshot"]["revision"] if planned["takes_backup"] else None,
         "wait_timeout": run.options["wait_timeout"],
     }
+    if any(planned["managers"].values()):
+        step.show(key_restore.RESERVATION_WAIT)
     result = step.call(step.etcd("member_keys", **args)._replace(required=False))
     if result.get("failed"):
         step.warn(key_restore.interruption_text(result.get("outcomes", {})))
@@ -218,5 +220,6 @@ def write(step: Step) -> Result:
     step.verify(key_restore.size_failure(result["outcomes"]))
     step.verify(key_restore.loss_failure(result["outcomes"]))
     step.verify(key_restore.conflict_failure(run, result["conflicts"]))
+    step.verify(key_restore.reservation_failure(result["outcomes"]))
     step.verify(key_restore.absence_failure(result["outcomes"], result["has_stayed"]))
     return result

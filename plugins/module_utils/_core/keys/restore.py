@@ -37,6 +37,8 @@ TOO_LARGE = "too_large"
 GONE = "gone"
 # Like GONE, for a Kubernetes object that no controller brings back.
 OBJECT_LOST = "object_lost"
+# At the end of the wait, Kubernetes could still give the node port or the cluster IP of a Service to another one.
+UNRESERVED = "unreserved"
 
 # The `mod_revision` of a selected key that the plan leaves alone.
 NO_WRITE = -1

@@ -35,21 +35,20 @@ class ConflictSearch:
         if parts is None:
             return outcome
         if outcome == rules.DIFFERENT:
-            restored = _read_allocations(record.key, parts, record.value)
-            live = _read_allocations(record.key, parts, self._keyspace.read(record.key) or b"")
+            restored = read_allocations(record.key, parts, record.value)
+            live = read_allocations(record.key, parts, self._keyspace.read(record.key) or b"")
             return rules.REASSIGNED if is_reassigned(restored or (), live or ()) else outcome
         if outcome in (rules.CREATE, rules.OVERWRITE):
-            restored = self._allocations("to restore", record.key, parts, record.value)
-            self._conflicts[parts.root].add_restored(record.key, restored)
-            if restored:
-                self._resources[parts.root].update((parts.resource, *RESOURCES[parts.resource].counterparts))
+            self._add_restored(record, parts)
         return outcome
 
-    def add_written(self, key: bytes) -> None:
-        """Notes a key that the restore has written, with the value that it has now."""
-        value = self._parts_with_allocations(key) and self._keyspace.read(key)
-        if value:
-            self.add(Record(key, value), rules.CREATE)
+    def add_present(self, record: Record) -> None:
+        """Notes a key of the plan, with the value that it has now. An interrupted run may have written a Service."""
+        parts = self._parts_with_allocations(record.key)
+        if parts and (record.is_write or parts.resource == SERVICES):
+            value = self._keyspace.read(record.key)
+            if value:
+                self._add_restored(record._replace(value=value), parts)
 
     def search(self) -> list[ConflictData]:
         """Reads the cluster's objects that could have the values of the added records, and returns the conflicts."""
@@ -60,11 +59,6 @@ class ConflictSearch:
             found += self._conflicts[root].found()
         return found
 
-    @property
-    def has_services(self) -> bool:
-        """Whether an added record has the address or the port of a Service."""
-        return any(SERVICES in resources for resources in self._resources.values())
-
     def warnings(self) -> t.Iterator[str]:
         """Yields warnings about the objects that the search could not read."""
         for place, keys in self._unreadable.outcomes.items():
@@ -72,6 +66,12 @@ class ConflictSearch:
                 f"Not checked for duplicate IP addresses, ports, volumes or names: {rules.describe_key_count(keys)} "
                 f"{place}. Such an object is encrypted or cannot be decoded, so compare it with kubectl."
             )
+
+    def _add_restored(self, record: Record, parts: ObjectKey) -> None:
+        restored = self._allocations("to restore", record.key, parts, record.value)
+        self._conflicts[parts.root].add_restored(record.key, restored, record.is_write)
+        if restored:
+            self._resources[parts.root].update((parts.resource, *RESOURCES[parts.resource].counterparts))
 
     def _compare_live(self, conflicts: Conflicts, prefix: bytes) -> None:
         for key, value in self._keyspace.read_prefix(prefix):
@@ -88,12 +88,13 @@ class ConflictSearch:
 
     def _allocations(self, place: str, key: bytes, parts: ObjectKey, value: bytes) -> set[Allocation]:
         """Returns an object's allocations. If it is unreadable, returns none, and notes it under `place`."""
-        allocations = _read_allocations(key, parts, value)
+        allocations = read_allocations(key, parts, value)
         if allocations is None:
             self._unreadable.add(place, key)
         return allocations or set()
 
 
-def _read_allocations(key: bytes, parts: ObjectKey, value: bytes) -> set[Allocation] | None:
+def read_allocations(key: bytes, parts: ObjectKey, value: bytes) -> set[Allocation] | None:
+    """Returns the allocations that a stored object records, or None if it is encrypted or cannot be decoded."""
     fields = read_object(value, RESOURCES[parts.resource].message)
     return None if fields is None else allocations_of(key, parts, fields)

@@ -20,9 +20,9 @@ Fields = t.Mapping[str, t.Any]
 POD_RANGE = "Pod CIDR"
 CLAIM = "volume claim"
 SERVICES = b"services/specs/"
-_CLUSTER_IP = "cluster IP"
+CLUSTER_IP = "cluster IP"
 _VOLUME = "volume"
-_ADDRESSES = b"ipaddresses/"
+ADDRESSES = b"ipaddresses/"
 _VOLUMES = b"persistentvolumes/"
 
 
@@ -38,7 +38,7 @@ def _of_service(key: bytes, _parts: ObjectKey, fields: Fields) -> t.Iterator[All
     spec = fields["spec"]
     for address in spec.get("clusterIPs") or [spec.get("clusterIP")]:
         if address and address != "None":
-            yield Allocation(_CLUSTER_IP, str(ipaddress.ip_address(address)), key)
+            yield Allocation(CLUSTER_IP, str(ipaddress.ip_address(address)), key)
     # All protocols share one range of ports.
     ports = [port.get("nodePort") for port in spec.get("ports") or ()]
     for port in filter(None, [*ports, spec.get("healthCheckNodePort")]):
@@ -48,7 +48,7 @@ def _of_service(key: bytes, _parts: ObjectKey, fields: Fields) -> t.Iterator[All
 def _of_address(key: bytes, parts: ObjectKey, fields: Fields) -> t.Iterator[Allocation]:
     parent = fields["spec"]["parentRef"]
     holder = parts.root + SERVICES + _namespaced_name(parent).encode() if parent["resource"] == "services" else key
-    yield Allocation(_CLUSTER_IP, str(ipaddress.ip_address(parts.name.decode())), holder)
+    yield Allocation(CLUSTER_IP, str(ipaddress.ip_address(parts.name.decode())), holder)
 
 
 def _of_node(key: bytes, _parts: ObjectKey, fields: Fields) -> t.Iterator[Allocation]:
@@ -110,8 +110,8 @@ class Resource(t.NamedTuple):
 
 
 RESOURCES = {
-    SERVICES: Resource("Service", _of_service, (_ADDRESSES,)),
-    _ADDRESSES: Resource("IPAddress", _of_address, (SERVICES,)),
+    SERVICES: Resource("Service", _of_service, (ADDRESSES,)),
+    ADDRESSES: Resource("IPAddress", _of_address, (SERVICES,)),
     b"minions/": Resource("Node", _of_node),
     CLAIMS: Resource("PersistentVolumeClaim", _of_claim, (_VOLUMES,)),
     _VOLUMES: Resource("PersistentVolume", _of_volume, (CLAIMS,)),

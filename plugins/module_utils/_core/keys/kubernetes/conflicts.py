@@ -19,10 +19,6 @@ from ..patterns import exact_pattern, printable
 from .allocations import CLAIM, POD_RANGE, Allocation
 from .layout import Layout
 
-SLOW_ALLOCATOR = (
-    "For up to three minutes, Kubernetes may not know the node ports and addresses of the restored Services. Create no "
-    "Service until then."
-)
 _NAMED_CONFLICTS = 10
 
 
@@ -37,9 +33,10 @@ class Conflicts:
         self._keys_by_holder: dict[bytes, set[bytes]] = defaultdict(set)
         self._found: dict[tuple[Allocation, bytes], set[bytes]] = defaultdict(set)
 
-    def add_restored(self, key: bytes, allocations: t.Iterable[Allocation]) -> None:
-        """Notes an object that will be written. All of them must precede the live objects."""
-        self._restored.add(key)
+    def add_restored(self, key: bytes, allocations: t.Iterable[Allocation], is_write: bool) -> None:
+        """Notes a selected object. All of them must precede the live objects."""
+        if is_write:
+            self._restored.add(key)
         for kind, value, holder in allocations:
             self._wanted[kind][value].append((holder, key))
             self._keys_by_holder[holder].add(key)

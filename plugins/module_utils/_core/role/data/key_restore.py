@@ -24,6 +24,9 @@ from ..run.state import Run
 from . import key_history
 
 WITHOUT_LIST = "Without a WAL, you can still copy keys from the backup itself: set\netcd_cluster_restore_keys.\n"
+RESERVATION_WAIT = (
+    "Kubernetes can take three minutes to reserve the values of a restored Service. This task waits for it."
+)
 _PLANNED = {
     keys.CREATE: "+ Create {}, missing in the cluster:",
     keys.OVERWRITE: "~ Overwrite {}, with another value in the cluster:",
@@ -179,6 +182,16 @@ def loss_failure(written: Outcomes) -> Failure | None:
     return Failure(VERIFICATION_FAILED, message, collector.AFTER_LOSS)
 
 
+def reservation_failure(written: Outcomes) -> Failure | None:
+    """Returns a failure if Kubernetes can still give a node port or cluster IP of a selected Service to another."""
+    if keys.UNRESERVED not in written:
+        return None
+    services = describe_key_count(written[keys.UNRESERVED], SHOWN_NAMES)
+    message = f"the keys are restored, but Kubernetes has not reserved the node ports or cluster IPs of {services}"
+    step = "Start or restart a kube-apiserver, which reserves them, and run this again. Create no Service until then."
+    return Failure(VERIFICATION_FAILED, message, step)
+
+
 def absence_failure(written: Outcomes, has_stayed: bool) -> Failure | None:
     """Returns a failure unless the cluster has a selected key as in the source."""
     if has_stayed:
@@ -195,7 +208,7 @@ def conflict_failure(run: Run, found: t.Sequence[ConflictData]) -> Failure | Non
     """Returns a failure if restored objects share allocated values with others, unless the user has accepted that."""
     if not found or codes.ALLOCATION_CONFLICT in run.options["accept"]:
         return None
-    message = f"the keys are restored, but during the run, {conflicts_text(found)} too"
+    message = f"the keys are restored, but {conflicts_text(found)} too"
     return Failure(VERIFICATION_FAILED, message, "Delete one object of each pair, and create it again with kubectl.")
 
 

@@ -4,10 +4,7 @@
 """member_keys finds the allocated values that restored Kubernetes objects would share with newer ones."""
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.kubernetes.conflicts import (
-    SLOW_ALLOCATOR,
-    conflicts_text,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.kubernetes.conflicts import conflicts_text
 
 from tests.support.kubernetes_objects import ENCRYPTED, stored_as
 from tests.unit.plugins.module_utils._module.test_member_keys import backup, names, plan, save, store, write  # noqa: F401
@@ -198,5 +195,88 @@ def test_a_failed_read_is_not_the_absence_of_a_conflict(planner, store):
 def test_a_value_that_is_given_away_after_the_plan_is_found_after_the_writes(planner, tmp_path, store):
     assert pairs(planner({OLD: service(ports=[30080]), "secrets/shop/a": ENCRYPTED}, {})) == []
     store.put(f"/registry/{NEW}".encode(), stored_as("json", "Service", **service(ports=[30080])[1]))
+    assert pairs(write(tmp_path)) == [("node port 30080", OLD, NEW)]
+
+
+def test_a_selected_service_that_is_not_written_can_take_a_value_too(planner, tmp_path, store):
+    planner({OLD: service(ports=[30080]), NEW: service()}, {NEW: service()})
+    put(store, NEW, service(ports=[30080]))
+    assert ("node port 30080", OLD, NEW) in pairs(write(tmp_path))
+
+
+PORTS, CIDR = "ranges/servicenodeports", "servicecidrs/kubernetes"
+NO_PORT = ("RangeAllocation", {"range": "30000-32767"})
+FIRST_PORT = ("RangeAllocation", {"range": "30000-32767", "data": b"\x01"})
+NO_ADDRESS = ("RangeAllocation", {"range": "10.0.0.0/24"})
+FIRST_ADDRESS = ("RangeAllocation", {"range": "10.0.0.0/24", "data": b"\x01"})
+NETWORK = ("ServiceCIDR", {"spec": {"cidrs": ["10.0.0.0/24"]}})
+
+
+def put(store, key, value):
+    kind, fields = value
+    store.put(f"/registry/{key}".encode(), stored_as("protobuf", kind, **fields))
+
+
+def after_seconds(store, seconds, change):
+    """Makes the change in the first pause that ends after this time."""
+    clock = store.cluster.clock
+    sleep = clock.sleep
+
+    def sleep_and_change(pause):
+        sleep(pause)
+        if clock.elapsed >= seconds:
+            clock.sleep = sleep
+            change()
+
+    clock.sleep = sleep_and_change
+
+
+@pytest.mark.parametrize("is_repeated", [False, True])
+@pytest.mark.parametrize(
+    ("restored", "live", "repair"),
+    [
+        (service(ports=[30000]), {PORTS: NO_PORT}, (PORTS, FIRST_PORT)),
+        (service("10.0.0.1"), {"ranges/serviceips": NO_ADDRESS}, ("ranges/serviceips", FIRST_ADDRESS)),
+        (service("10.0.0.1"), {CIDR: NETWORK}, (ADDRESS, address(OLD))),
+    ],
+)
+def test_the_run_ends_when_a_value_is_reserved(planner, tmp_path, store, restored, live, repair, is_repeated):
+    planner({OLD: restored}, {**live, OLD: restored} if is_repeated else live)
+    after_seconds(store, 100, lambda: put(store, *repair))
     written = write(tmp_path)
-    assert (pairs(written), SLOW_ALLOCATOR in written.warnings) == ([("node port 30080", OLD, NEW)], True)
+    assert (list(names(written)), pairs(written)) == ([] if is_repeated else ["create"], [])
+    assert 100 <= store.cluster.clock.elapsed < 110
+
+
+@pytest.mark.parametrize("live", [{}, {OLD: service(ports=[30000], clusterIP="None")}], ids=["missing", "different"])
+def test_the_wait_for_a_reservation_is_bounded(planner, tmp_path, store, live):
+    planner({OLD: service(ports=[30000]), NEW: service("None")}, {PORTS: NO_PORT, **live})
+    assert names(write(tmp_path, wait_timeout=40))["unreserved"] == [f"/registry/{OLD}"]
+    assert store.cluster.clock.elapsed == pytest.approx(20 + 180 + 40, abs=2)
+
+
+def test_an_address_that_is_deleted_as_leaked_must_return(planner, tmp_path, store):
+    planner({OLD: service("10.0.0.1"), ADDRESS: address(OLD)}, {CIDR: NETWORK})
+    after_seconds(store, 1, lambda: store.keys.pop(f"/registry/{ADDRESS}".encode()))
+    assert names(write(tmp_path))["unreserved"] == [f"/registry/{OLD}"]
+
+
+@pytest.mark.parametrize("live", [{}, {OLD: service(ports=[30000])}], ids=["first run", "repeated run"])
+def test_a_reservation_for_another_service_during_the_wait_is_a_conflict(planner, tmp_path, store, live):
+    planner({OLD: service(ports=[30000])}, {PORTS: NO_PORT, **live})
+    after_seconds(store, 100, lambda: (put(store, PORTS, FIRST_PORT), put(store, NEW, service(ports=[30000]))))
+    assert pairs(write(tmp_path)) == [("node port 30000", OLD, NEW)]
+
+
+def test_a_service_that_is_deleted_during_the_wait_is_lost(planner, tmp_path, store):
+    planner({OLD: service(ports=[30000])}, {PORTS: NO_PORT})
+    after_seconds(store, 100, lambda: store.keys.pop(f"/registry/{OLD}".encode()))
+    assert list(names(write(tmp_path))) == ["create", "object_lost"]
+
+
+@pytest.mark.parametrize("key", [OLD, PORTS])
+def test_what_is_encrypted_gets_the_time_of_one_repair(planner, tmp_path, store, key):
+    objects = {OLD: service(ports=[30000]), PORTS: NO_PORT, key: ENCRYPTED}
+    planner({OLD: objects[OLD]}, {PORTS: objects[PORTS]})
+    assert list(names(write(tmp_path))) == ["create"]
+    assert store.cluster.clock.elapsed == pytest.approx(20 + 180, abs=2)

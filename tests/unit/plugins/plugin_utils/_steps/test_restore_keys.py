@@ -41,9 +41,9 @@ def plan(run, found=None, **by_host):
     )
 
 
-def write(planned, answer=None, **options):
+def write(planned, answer=None, manager="", **options):
     state = selecting(**options).context(
-        key_plan={"outcomes": planned, "file": FILE, "takes_backup": False, "managers": {}}
+        key_plan={"outcomes": planned, "file": FILE, "takes_backup": False, "managers": {"2f": manager}}
     )
     return play("restore_keys.write", state, member_keys=answer or {})
 
@@ -221,6 +221,16 @@ def test_a_key_that_is_too_large_fails_the_run():
 @pytest.mark.parametrize(("outcome", "code"), [("object_lost", "verification_failed"), ("gone", "ok")])
 def test_only_a_lost_kubernetes_object_fails_the_run(outcome, code):
     assert write(outcomes(create=2), {"outcomes": outcomes(create=2, **{outcome: 1})}).outcome == code
+
+
+def test_a_value_that_kubernetes_has_not_reserved_fails_the_run():
+    step = write(outcomes(same=1), {"outcomes": outcomes(unreserved=1)})
+    assert (step.outcome, "/unreserved/0" in step.result["msg"]) == ("verification_failed", True)
+
+
+@pytest.mark.parametrize(("manager", "count"), [("cp1", 1), ("", 0)])
+def test_the_wait_for_reservations_is_announced_only_under_kubernetes(manager, count):
+    assert len(write(outcomes(create=1), manager=manager).shown) == count
 
 
 def listing(answer=None, **options):
