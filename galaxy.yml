@@ -1,7 +1,7 @@
 ---
 namespace: quorum
 name: etcd
-version: 0.7.0
+version: 1.0.0
 readme: README.md
 authors:
   - The quorum.etcd founders

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from .._core.backup.names import BackupName
 from .._core.backup.offsite import unusable
 from .._core.backup.snapshots import Snapshot
 from .._operations.backup import catalog
@@ -120,7 +121,8 @@ def _store_replay(params: Params, check_mode: bool) -> Result:
         os.makedirs(os.path.dirname(directory.rstrip("/")), 0o755)
     with staging_file(directory, record["size"]) as staging:
         copy_privately(source, staging, may_link=params["is_temporary"])
-        stored = store_snapshot(Snapshot(staging, **record), directory, extension, replay=replay)
+        name = BackupName(record["taken_at"].replace(":", "-"))
+        stored = store_snapshot(Snapshot(staging, **record), directory, extension, name, replay=replay)
     record_path = stored.path + SUFFIX
     for path in (directory, stored.path, record_path):
         give_to_owner(path, owner_reference)

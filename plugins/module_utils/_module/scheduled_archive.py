@@ -246,7 +246,7 @@ class Archive(Job):
     def _require_files(self, state: State) -> None:
         """Raises MissingEntries if an increment of the current backup was lost before upload, or no backup is left."""
         for name in state.pending:
-            if name.startswith(f"{state.base.name}.") and not os.path.exists(self.store.path(name)):
+            if state.is_in_series(name) and not os.path.exists(self.store.path(name)):
                 raise MissingEntries(f"{name} was deleted before its upload")
         if os.path.exists(self.store.path(backup_file(state.base.name))):
             return
@@ -292,7 +292,8 @@ class Archive(Job):
                 f"To take it sooner, run systemctl start {self.settings['backup_unit']} first."
             )
         self.store.require_room(self.store.database_size)
-        job = Backup(self.backup_settings)
+        # This run proves that the archive has not stopped.
+        job = Backup({**self.backup_settings, "archive": None})
         job.run()
         self.result.update(gap_backups=attempts + 1, gap_backup_at=int(time.time()) + 1, gap_member=identity)
         if job.result["error"]:
@@ -327,9 +328,7 @@ class Archive(Job):
     def _upload_files(self, state: State, names: t.Sequence[str]) -> str | None:
         """Uploads the named files with the off-site command, if there is one. Returns the error message, or None."""
         # Retention may have deleted an earlier series.
-        needed = [
-            name for name in names if name.startswith(f"{state.base.name}.") or os.path.exists(self.store.path(name))
-        ]
+        needed = [name for name in names if state.is_in_series(name) or os.path.exists(self.store.path(name))]
         if not (needed and self.destination.command):
             return None
         try:

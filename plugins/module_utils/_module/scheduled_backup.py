@@ -10,11 +10,15 @@ import shutil
 import typing as t
 
 from .._core.backup.backups import backup_seconds, offsite_seconds
+from .._core.backup.names import HOST, taker_name
+from .._core.state.model import hex_id
+from .._operations.data.data_dir import inspect_data_dir
+from .._operations.host.job_status import has_archive_stopped
 from .._core.backup.snapshots import Retention, Snapshot
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .._operations.archive.directory import ENCRYPTED, lock_directory, remove_orphans
 from .._operations.archive.passwords import remove_with_passwords
-from .._operations.backup.backups import rehearsal_status, remove_outdated, staging_path, store_snapshot
+from .._operations.backup.backups import location_digest, name_backup, rehearsal_status, remove_outdated, staging_path, store_snapshot
 from .._operations.backup.encrypted import store_encrypted
 from .._operations.backup.offsite import copy_offsite, keeps_copies
 from .._operations.backup.snapshot import take_snapshot
@@ -33,6 +37,9 @@ _DEFAULTS = {
     "offsite_command": (),
     "offsite_timeout": 0,
     "recipients": (),
+    "data_dir": "",
+    "wal_dir": "",
+    "archive": None,
 }
 
 
@@ -102,9 +109,19 @@ class Backup(Job):
             download = take_snapshot(pool, staging_path(directory), idle_timeout, check_mode=False)
         self.warnings += download.warnings
         self.result["damaged_members"] = list(download.damaged)
-        snapshot = store_snapshot(t.cast(Snapshot, download.snapshot), directory)
+        snapshot = self._store(t.cast(Snapshot, download.snapshot))
         self.result["etcd_version"] = " and ".join(sorted(set(cluster.versions)))
         return snapshot
+
+    def _store(self, snapshot: Snapshot) -> Snapshot:
+        """Gives a new snapshot its name, which also has this host's member and the state of its WAL archive."""
+        directory = self.settings["directory"]
+        member_id = inspect_data_dir(self.settings["data_dir"], self.settings["wal_dir"]).member_id
+        taker = taker_name(HOST, hex_id(member_id) if member_id else location_digest(directory))
+        archive = self.settings["archive"]
+        name = name_backup(snapshot, directory, taker)
+        is_unarchived = bool(archive and has_archive_stopped(name.cluster_id, **archive))
+        return store_snapshot(snapshot, directory, name=name._replace(is_unarchived=is_unarchived))
 
     def _allow_time_for(self, size: int) -> None:
         """Sets the job's time limit for a database of `size` bytes."""

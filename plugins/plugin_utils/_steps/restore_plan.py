@@ -36,6 +36,9 @@ def describe_contents(
         "on_host": on_host,
         "notes": "",
         "raft_index": database["raft_index"],
+        "term": database["term"],
+        "auth_revision": database["auth_revision"],
+        "origin": database["origin"],
         "database_size": database["database_size"],
         "key_count": database["key_count"],
         # The password is compared in this process, so that no task's result has its hash.

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..backup.later_writes import KnownState
 from ..backup.point_in_time import END
 from ..records.snapshots import ArchiveData, MomentData
 from ..refusals import refusal as codes
@@ -21,9 +22,18 @@ from .periods import last_saved_index, periods_of
 from .target import target_time
 
 
-def choose_cluster(clusters: t.Sequence[Cluster], location: Location) -> Cluster | Refusal:
-    """Returns the only cluster, or that with the location's label. A label leaves out the later restores."""
-    if not location.label and len(clusters) == 1:
+def choose_cluster(
+    clusters: t.Sequence[Cluster], location: Location, strays: t.Iterable[KnownState] = ()
+) -> Cluster | Refusal:
+    """Returns the only cluster, or that with the location's label. A label leaves out the later restores.
+
+    `strays` are the states in unfinished and unreadable files, which may be all that is left of another cluster.
+    """
+    listed = {name for cluster in clusters for history in cluster for name in (history.cluster_id, *history.origin.replaces)}
+    # The ID of a listed cluster may be unknown.
+    unlisted = set() if "" in listed else {state.cluster_id for state in strays} - {"", *listed}
+    count = len(clusters) + len(unlisted)
+    if not location.label and count == 1:
         return clusters[0]
     for cluster in clusters:
         for position, history in enumerate(cluster, 1):
@@ -32,7 +42,7 @@ def choose_cluster(clusters: t.Sequence[Cluster], location: Location) -> Cluster
     if location.label:
         problem = f"no cluster {location.label}"
     else:
-        problem = f"the files of {len(clusters)} clusters, and nothing shows which one to restore"
+        problem = f"the files of {count} clusters, and nothing shows which one to restore"
     return Refusal(codes.AMBIGUOUS_SOURCE, f"{location.directory} has {problem}", name_a_cluster(location))
 
 
@@ -187,16 +197,6 @@ def clocks_differ(index: int, time: float, headers: t.Iterable[Header]) -> Refus
             "Choose an earlier time, or leave those entries out with {}.", terms.setting("until", str(first.first - 1))
         ),
     )
-
-
-def abandoned_text(history: History, archive: ArchiveData, until: str) -> t.Iterator[str]:
-    """Yields a warning if `end` leaves out higher indexes that only the times in the files show to be abandoned."""
-    beyond = [series for series in history.series if series.backup and series.raft_index > archive["last_index"]]
-    if until == END and not archive["gap"] and any(series.spans for series in beyond):
-        yield (
-            f"{beyond[-1].backup} has later entries, but counts as abandoned, because its member has saved a lower "
-            "index at a later time. If a clock was set back instead, restore that file."
-        )
 
 
 def reason_text(history: History, backup: Series, until: str, archive: ArchiveData) -> str:

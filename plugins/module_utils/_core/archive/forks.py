@@ -107,15 +107,6 @@ def of_same_cluster(headers: t.Sequence[Header], chain: t.Sequence[Header], star
     }
 
 
-def latest_backups(headers: t.Iterable[Header]) -> set[str]:
-    """Returns the backup for which each member has saved its latest increment.
-
-    A backup with a later name may be of a history that the member has abandoned.
-    """
-    in_order = sorted(headers, key=lambda header: (header.not_after, header.base.finished_at))
-    return set({header.member_id: header.base.name for header in in_order}.values())
-
-
 def _span(headers: t.Sequence[Header]) -> str:
     """Returns the period of a history's increments, and the name of the last."""
     last = max(headers, key=lambda header: header.not_after)

@@ -10,14 +10,14 @@ from __future__ import annotations
 
 import typing as t
 
+from ..backup.names import HOST, BackupName, taker_name
+from ..backup.origin import Origin, parse_origin
+
 # A snapshot may have the writes of a few seconds after the time in its name.
 START_SECONDS = 5
-# Another host's clock may be wrong by a time zone. Without increments, no host is sure to be compared with itself.
-_CLOCK_ERROR_SECONDS = 86400
-_CLOCK_ERROR_OF_BACKUPS_SECONDS = 900
 _COMPARED_SERIES = 50
 # A restore raises the revision by a multiple of this.
-RESTORE_BUMP = 1_000_000_000
+_RESTORE_BUMP = 1_000_000_000
 
 
 class Span(t.NamedTuple):
@@ -28,18 +28,19 @@ class Span(t.NamedTuple):
     increment_count: int
     saved_at: float
     revision: int
+    term: int = 0
 
 
 class Series(t.NamedTuple):
     """A backup file, the increments that the member `member_id` has saved for it, or both. The times are Unix times.
 
     `stem` is the part that the increments' paths share. `last_index` is the last entry in their names, even if that
-    file is damaged. `revision` may be lower than the backup's unless `is_after_gap`, and is 0 if unknown.
+    file is damaged. `revision` may be lower than the backup's unless `is_after_gap`, and is 0 if unknown. `file_name`
+    has what the backup's name says.
     """
 
     backup: str
     directory: str
-    name: str
     taken_at: float
     finished_at: float
     raft_index: int
@@ -47,10 +48,19 @@ class Series(t.NamedTuple):
     cluster_id: str
     member_ids: frozenset[str]
     last_index: int
+    file_name: BackupName
+    origin_text: str = ""
     member_id: str = ""
     stem: str = ""
     is_after_gap: bool = True
     spans: tuple[Span, ...] = ()
+
+    @property
+    def clock(self) -> str:
+        """The host whose clock has given the times, or an empty string if it is unknown."""
+        if self.member_id:
+            return taker_name(HOST, self.member_id)
+        return self.file_name.taker if self.file_name.taker.startswith(HOST) else ""
 
     @property
     def ends_at(self) -> float:
@@ -87,6 +97,20 @@ class History(t.NamedTuple):
     def last_revision(self) -> int:
         return max(series.last_revision for series in self.series)
 
+    @property
+    def last_index(self) -> int:
+        return max(series.last_index for series in self.series)
+
+    @property
+    def origin_text(self) -> str:
+        """The record of the restore that has created the cluster. Two restores of one snapshot may give the same ID."""
+        recorded = [series for series in self.series if series.origin_text]
+        return max(recorded, key=lambda series: series.raft_index).origin_text if recorded else ""
+
+    @property
+    def origin(self) -> Origin:
+        return parse_origin(self.origin_text, self.cluster_id)
+
     def continued(self) -> list[Series]:
         """Returns the series without the increments that their member has abandoned by a return to a VM snapshot."""
         saved = sorted((span.saved_at, span.last, series.member_id) for series in self.series for span in series.spans)
@@ -113,7 +137,7 @@ def histories_of(found: t.Iterable[Series]) -> list[History]:
             else:
                 parts.append([series])
         for part in parts:
-            label = identifier if len(parts) == 1 else f"{identifier}-{part[0].name}"
+            label = identifier if len(parts) == 1 else f"{identifier}-{part[0].file_name.time}"
             histories.append(History(label, part))
     return sorted(histories, key=lambda history: (history.begins_at, history.label))
 
@@ -131,42 +155,41 @@ def _by_identifier(found: t.Iterable[Series]) -> dict[str, list[Series]]:
 
 
 def _starts_again(series: Series, earlier: Series) -> bool:
-    """Returns whether a backup lacks entries that were committed before it, as after a deployment on emptied hosts."""
-    if not series.is_after_gap:
+    """Returns whether a backup may lack entries that were committed before it, as after a deployment on emptied hosts.
+
+    The times of two hosts say nothing about their order, and a member without quorum may be behind at any time.
+    """
+    has_other_clock = series.clock and earlier.clock and series.clock != earlier.clock
+    if has_other_clock or series.file_name.is_stale or not series.is_after_gap:
         return False
-    if series.member_id and earlier.member_id:
-        clock_error = 0 if series.member_id == earlier.member_id else _CLOCK_ERROR_SECONDS
-    else:
-        clock_error = 0 if series.directory == earlier.directory else _CLOCK_ERROR_OF_BACKUPS_SECONDS
-    latest = series.taken_at - clock_error
     committed = [(earlier.taken_at + START_SECONDS, earlier.raft_index, earlier.revision)]
     committed += [(span.saved_at, span.last, span.revision) for span in earlier.spans]
     # A database does not store the index of a request that has changed nothing.
     differing = [(time, index) for time, index, revision in committed if not 0 < revision == series.revision]
-    return any(time < latest and index > series.raft_index for time, index in differing)
+    return any(time < series.taken_at and index > series.raft_index for time, index in differing)
 
 
-def clusters_of(histories: t.Iterable[History], has_data_of: t.Callable[[History, History], bool]) -> list[Cluster]:
-    """Joins each history to the cluster from which it was restored, if that had ended. A copy is another cluster.
-
-    `has_data_of(later, earlier)` says whether one history is known to have begun with the data of another.
-    """
+def clusters_of(histories: t.Sequence[History]) -> list[Cluster]:
+    """Joins each history to those that its restore has replaced, which come first. A copy is another cluster."""
     clusters: list[Cluster] = []
-    for history in histories:
-        # The time in a backup's name is rounded down.
-        ended = [cluster for cluster in clusters if cluster[-1].ends_at < history.begins_at + 1]
-        replaced = [cluster for cluster in ended if _may_replace(history, cluster[-1])]
-        origins = [cluster for cluster in replaced if any(has_data_of(history, part) for part in reversed(cluster))]
-        if len(origins) == 1:
-            origins[0].append(history)
-        else:
-            clusters.append([history])
+    # A restore inherits what its predecessors have replaced, so it sorts after them.
+    for history in sorted(histories, key=lambda history: len(history.origin.replaces)):
+        replaced = [cluster for cluster in clusters if _replaces(history, cluster[-1])]
+        clusters = [cluster for cluster in clusters if cluster not in replaced]
+        clusters.append([*(part for cluster in replaced for part in cluster), history])
     return clusters
 
 
-def _may_replace(later: History, earlier: History) -> bool:
-    """Returns whether a history uploads where another did, or begins with its last state. A copy may do neither."""
+def _replaces(later: History, earlier: History) -> bool:
+    """Returns whether a history's restore has recorded that it succeeds another, and knew all of that one's entries.
+
+    A copy records the same, so the history must also upload where the other did, or begin with its last state.
+    """
+    replaces = later.origin.replaces
+    known_index = max(replaces.get(name, -1) for name in (earlier.cluster_id, *earlier.member_ids))
+    if earlier.last_index > known_index:
+        return False
     directories = {series.directory for series in earlier.series}
     if any(series.directory in directories for series in later.series):
         return True
-    return later.series[0].revision % RESTORE_BUMP >= earlier.last_revision % RESTORE_BUMP
+    return later.series[0].revision % _RESTORE_BUMP >= earlier.last_revision % _RESTORE_BUMP

@@ -13,26 +13,38 @@ import re
 import typing as t
 
 from ..backup.checkpoints import Checkpoint
-from ..state.times import unix_time
+from ..backup.names import ID, TIME, short_name
 
 # An off-site command may add a prefix.
 _NAME = re.compile(
-    r"(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ(?:_\d+)?)\.([0-9a-f]{1,16})\.(\d{1,20})-(\d{1,20})\.increment(?:\.age)?\Z"
+    rf"({TIME}(?:\.{ID})?)\.({ID})\.(\d{{1,20}})-(\d{{1,20}})(?:\.([0-9a-f]{{8}}))?\.increment(?:\.age)?\Z"
 )
-_TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\dZ)")
+# An unfinished transfer adds a suffix, and may shorten the name for it.
+_UNFINISHED = re.compile(rf"({TIME}(?:\.{ID})?)\.({ID})\.(\d{{12,20}})-(\d{{12,20}})\.")
+_DIGEST_DIGITS = 8
 
 
 class Name(t.NamedTuple):
-    """The parts of an increment's file name. `backup` is the name of the backup's file, without its extension."""
+    """The parts of an increment's file name. `backup` is the short name of the backup.
+
+    `digest` is the start of the last write's digest, so that another history has another name for the same entries.
+    """
 
     backup: str
     member_id: str
     first: int
     last: int
+    digest: str = ""
 
     @property
     def text(self) -> str:
-        return f"{self.backup}.{self.member_id}.{self.first:012}-{self.last:012}.increment"
+        parts = (self.backup, self.member_id, f"{self.first:012}-{self.last:012}", self.digest, "increment")
+        return ".".join(filter(None, parts))
+
+    @property
+    def cluster_id(self) -> str:
+        """The cluster's ID, or an empty string if the backup's name has only its time."""
+        return self.backup.partition(".")[2]
 
     @property
     def series(self) -> tuple[str, str]:
@@ -46,13 +58,15 @@ class Name(t.NamedTuple):
 class Base(t.NamedTuple):
     """The backup that a series of increments continues.
 
-    `fingerprint` identifies its last writes, and `finished_at` is a Unix time.
+    `name` is its file name without the extension. `fingerprint` identifies its last writes, `finished_at` is a Unix
+    time, and `origin` is the record of the restore that has created its cluster, if any.
     """
 
     name: str
     raft_index: int
     fingerprint: str
     finished_at: float
+    origin: str = ""
 
 
 class Header(t.NamedTuple):
@@ -62,7 +76,7 @@ class Header(t.NamedTuple):
     the increment was acknowledged before `not_before`, and all were committed by `not_after`.
 
     `checkpoint` is what the member's database had, if known, normally at `last`. The increment then also has the key
-    versions from the revision `since` up to that checkpoint.
+    versions from the revision `since` up to that checkpoint. `term` is that of the entry `last`, or 0 if unknown.
     """
 
     base: Base
@@ -77,10 +91,12 @@ class Header(t.NamedTuple):
     clock_stepped_back: bool
     checkpoint: Checkpoint | None = None
     since: int = 0
+    term: int = 0
 
     @property
     def name(self) -> Name:
-        return Name(self.base.name, self.member_id, self.first, self.last)
+        name = Name(short_name(self.base.name), self.member_id, self.first, self.last)
+        return name._replace(digest=self.last_digest[:_DIGEST_DIGITS]) if name.cluster_id else name
 
 
 def parse_name(file_name: str) -> Name | None:
@@ -88,16 +104,15 @@ def parse_name(file_name: str) -> Name | None:
     match = _NAME.search(file_name)
     if not match:
         return None
+    return Name(match[1], match[2], int(match[3]), int(match[4]), match[5] or "")
+
+
+def parse_unfinished_name(file_name: str) -> Name | None:
+    """Returns the parts of the temporary name of an increment that was being transferred, or None."""
+    match = _UNFINISHED.search(file_name)
+    if not match:
+        return None
     return Name(match[1], match[2], int(match[3]), int(match[4]))
-
-
-def time_in_name(file_name: str) -> float:
-    """Returns the Unix time after which a backup's file is named, or 0 if it has another name."""
-    match = _TIME.search(file_name)
-    try:
-        return unix_time(":".join(match.groups())) if match else 0
-    except ValueError:
-        return 0
 
 
 def last_reachable(start: int, names: t.Iterable[Name]) -> int:

@@ -31,8 +31,8 @@ def listing_text(clusters: t.Sequence[Cluster], location: Location, command: t.C
     """Returns each cluster's restorable periods and gaps. `command` returns how to restore the end of a location."""
     lines = []
     for cluster in clusters:
-        for position, history in enumerate(cluster):
-            lines += ["", *wrap(_title(history, cluster[:position], location.directory)), *_period_lines(history)]
+        for history in cluster:
+            lines += ["", *wrap(_title(history, location.directory)), *_period_lines(history)]
         needs_label = len(clusters) > 1 or location.label
         source = Location(location.directory, cluster[-1].label if needs_label else "")
         if any(series.backup for series in cluster[-1].series):
@@ -41,10 +41,11 @@ def listing_text(clusters: t.Sequence[Cluster], location: Location, command: t.C
     return "\n".join([*lines, ""])
 
 
-def _title(history: History, earlier: t.Sequence[History], root: str) -> str:
+def _title(history: History, root: str) -> str:
     """Returns a heading with a history's label, its origin, and its directories below `root`."""
     directories = sorted({series.directory[len(root) :].lstrip("/") or "." for series in history.series})
-    origin = f", which a restore has made from {earlier[-1].label}" if earlier else ""
+    source = history.origin.restored_from
+    origin = f", which a restore has made from {source}" if source else ""
     kind = "Cluster" if history.cluster_id else "Cluster of the member"
     return f"{kind} {history.label}{origin}, in {', '.join(directories)}:"
 

@@ -10,7 +10,8 @@ import itertools
 import typing as t
 from collections import Counter
 
-from .increments import Header, Name, time_in_name
+from ..backup.names import time_in_name
+from .increments import Header, Name
 
 _EARLIER_INCREMENTS = 20
 

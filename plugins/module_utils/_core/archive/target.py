@@ -63,8 +63,6 @@ def gap_refusal(archive: ArchiveData, reachable: int) -> Refusal:
             "which the others are named."
         )
         return Refusal(codes.WAL_INCOMPLETE, archive["gap"], join_advice(" ", steps))
-    if archive["later_backup"]:
-        steps.append(f"For the latest state, restore the backup {archive['later_backup']} instead.")
     steps.append(advise("To lose the later writes, use {}.", terms.setting("until", str(reachable))))
     message = f"the last entry that can be reached is {reachable}: {archive['gap']}"
     return Refusal(codes.WAL_INCOMPLETE, message, join_advice(" ", steps))

@@ -23,6 +23,7 @@ class Snapshot(t.NamedTuple):
     `sha256` covers the whole file. `keys` counts every revision of a key. `hash` is etcd's KV hash at `revision`,
     compacted up to `compacted_revision`. `member` names the source member. `taken_at` is a timestamp such as
     2026-12-18T02:00:00Z. `key_count` is the number of keys that a client would read, if they were counted.
+    `is_stale` says that no quorum has confirmed that the data was current at that time.
     """
 
     path: str
@@ -40,6 +41,7 @@ class Snapshot(t.NamedTuple):
     authentication: bool | None = None
     taken_at: str | None = None
     key_count: int | None = None
+    is_stale: bool | None = None
 
 
 class Source(t.NamedTuple):

@@ -16,6 +16,7 @@ class SnapshotData(t.TypedDict):
     compacted_revision: int | None
     cluster_id: str | None
     taken_at: str | None
+    is_stale: bool | None
     authentication: bool
     members: list[ListedMember] | None
 
@@ -37,6 +38,14 @@ class HostFile(t.TypedDict):
     is_temporary: bool
 
 
+class LeaseGroup(t.TypedDict):
+    """The leases of a snapshot that have one TTL: how many of them have keys, and the number of those keys."""
+
+    ttl: int
+    used: int
+    key_count: int
+
+
 class ContentsData(t.TypedDict):
     """The facts that were read from the snapshot to restore, and the location of its file."""
 
@@ -45,6 +54,13 @@ class ContentsData(t.TypedDict):
     modified: str
     key_count: int | None
     raft_index: int
+    term: int
+    auth_revision: int
+    # The record of the restore that has created the snapshot's cluster, or empty.
+    origin: str
+    leases: list[LeaseGroup]
+    # A Unix time at which the data is known to have been current, or 0.
+    current_at: float
     # The size that etcd compares with its quota.
     database_size: int
     # One of the constants in restore_password.
@@ -90,7 +106,6 @@ class FoundFile(t.TypedDict):
     # The content of the file's record, or empty.
     record: str
     is_replayed: bool
-    has_increments: bool
 
 
 class Listing(t.TypedDict):
@@ -113,6 +128,8 @@ class LogData(t.TypedDict):
     last_index: int
     commit: int
     in_use: bool
+    # The Unix time at which its last segment was modified.
+    modified: float
     # The fields of the database's Checkpoint, if it is readable.
     checkpoint: dict[str, t.Any] | None
 
@@ -143,14 +160,18 @@ class ArchiveData(t.TypedDict):
     directories: list[str]
     last_index: int
     last_digest: str
+    # The term and the revision at `last_index`, or 0 if unknown.
+    last_term: int
+    revision: int
+    # A Unix time at which the cluster had no later write than the target, or 0 if no increment is needed for that.
+    current_at: float
     begins_at: float
     ends_at: float
     clock_stepped_back: bool
     moment: MomentData | None
-    # Why the increments up to `known_index` cannot be reached, and a backup from which they can.
+    # Why the increments up to `known_index` cannot be reached.
     gap: str
     known_index: int
-    later_backup: str
     # Whether the gap is a fork after which the increments may be of an abandoned history.
     is_ambiguous: bool
     # A description of both histories, if the increments have forked and show which one the cluster has continued.
@@ -195,9 +216,10 @@ class EarlierRestores(t.TypedDict):
 
 
 class Logs(t.TypedDict):
-    """The WALs on a host, and the traces of earlier restores."""
+    """The WALs on a host, the traces of earlier restores, and the fields of each KnownState in its other files."""
 
     logs: list[LogData]
+    states: list[dict[str, t.Any]]
     earlier: EarlierRestores
 
 
@@ -212,14 +234,17 @@ class ReplayData(t.TypedDict):
 
 
 class SelectionData(t.TypedDict):
-    """The increments that were selected with a backup from a directory, and the sentences that say why.
+    """What the controller's files around a backup show. `reason` says why it was selected from a directory.
 
-    `last_revision` is the highest revision that the directory's files of that cluster show.
+    `last_revision` is the highest revision that those files show of the cluster.
     """
 
-    bundle: Bundle
+    bundle: Bundle | None
     reason: str
     last_revision: int
+    is_directory: bool
+    # The fields of each KnownState that the files show.
+    states: list[dict[str, t.Any]]
 
 
 class SourceData(t.TypedDict):
@@ -227,8 +252,7 @@ class SourceData(t.TypedDict):
 
     host: str
     is_encrypted: bool
-    has_increments: bool
-    # None unless etcd_cluster_restore_from is a directory.
+    # None if a host has the backup.
     selection: SelectionData | None
     # Present only while the replay waits for etcd to be installed.
     bundle: Bundle | None

@@ -24,6 +24,8 @@ _NUMBER = struct.Struct(">Q")
 _REVISION_SIZES = (17, 18)
 _REVISION_SEPARATOR = ord("_")
 _FIRST_REVISION = 1
+# The key in the `meta` bucket under which a restore records the origin of its cluster. etcd ignores it.
+ORIGIN_KEY = b"quorum.etcd/origin"
 
 T = t.TypeVar("T")
 Values = t.Dict[bytes, bytes]
@@ -35,7 +37,7 @@ class DatabaseContent:
 
     `problems` lists what is unreadable, and why. `alarms` holds (member ID, alarm) pairs. `size` is the total size of
     all pages, and `transaction` is the ID of the last transaction. `raft_learners` are the IDs of the learners in
-    Raft's own configuration, which etcd stores from 3.5.
+    Raft's own configuration, which etcd stores from 3.5. `origin` is the record of the restore that created the data.
     """
 
     transaction: int
@@ -56,6 +58,13 @@ class DatabaseContent:
     alarms: tuple[tuple[int, str], ...] | None
     problems: tuple[str, ...] = ()
     raft_learners: tuple[int, ...] | None = None
+    auth_revision: int | None = None
+    origin: str = ""
+
+    @property
+    def known_term(self) -> int:
+        """The term of the last applied entry, or 0. etcd 3.4 stores none, or keeps the term 1 of a restore."""
+        return self.term if self.term and self.term > 1 else 0
 
     @property
     def lost_votes(self) -> tuple[int, ...]:
@@ -131,6 +140,8 @@ def read_content(read_at: ReadAt) -> DatabaseContent:
         roles=reader.part("bucket authRoles", lambda: _key_names(database, b"authRoles")),
         alarms=reader.part("bucket alarm", lambda: tuple(_alarms(database))),
         raft_learners=_raft_learners((meta or {}).get(b"confState", b"")),
+        auth_revision=reader.value("auth revision", auth, b"authRevision", _parse_number),
+        origin=_decode_name((meta or {}).get(ORIGIN_KEY, b"")),
         problems=tuple(reader.problems),
     )
 

@@ -1,20 +1,21 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Selects and verifies the backup and the increments for a restore target, in a downloaded directory."""
+"""Selects and verifies the backup and the increments for a restore target, and reports how far the files reach."""
 
 from __future__ import annotations
 
-import functools
 import os
 import tempfile
 import typing as t
 
 from ..._core.archive import choice
-from ..._core.archive.histories import Cluster, History, Series, clusters_of, histories_of
-from ..._core.archive.increments import Header, time_in_name
+from ..._core.archive.histories import Cluster, History, Series, clusters_of
+from ..._core.archive.increments import Header
 from ..._core.archive.listing import Location
-from ..._core.archive.neighbors import Further, Reach, find_further
+from ..._core.archive.states import furthest_states, history_state
+from ..._core.backup.later_writes import KnownState
+from ..._core.backup.names import BackupName, time_in_name
 from ..._core.archive.selection import Wanted
 from ..._core.archive.target import target_time
 from ..._core.backup.point_in_time import END
@@ -26,6 +27,7 @@ from ..._core.refusals.refusal import Refusal
 from ..._core.refusals.terms import option
 from ..._core.state.model import hex_id
 from ..._core.state.times import utc_text
+from ..data.known_state import named_state
 from ..backup.age import is_encrypted
 from ..backup.encrypted import Identity, decrypt_into
 from ..backup.snapshot_input import refusals_naming
@@ -33,10 +35,10 @@ from ..backup.verification import read_snapshot
 from ..cluster.exceptions import Refused
 from ..host.atomic import remove_tree
 from .bucket_files import BucketFiles
-from .collect import Request, collect_among
-from .descent import has_data_of
+from .chain import Request
+from .collect import collect
 from .found_increments import FoundIncrements
-from .survey import DAMAGE, Survey
+from .survey import DAMAGE, Survey, series_of
 
 # Each reads a backup and up to a day's increments.
 _MAX_ATTEMPTS = 6
@@ -46,7 +48,8 @@ _SHOWN_FILES = 5
 class Selected(t.NamedTuple):
     """The backup at `path`, as a verified plain `snapshot`, and the file `bundle` with the increments that continue it.
 
-    `reason` says why they were selected. `last_revision` is the highest that the cluster is known to have had.
+    `reason` says why they were selected. `states` are the furthest that the files show of that cluster, and `family`
+    also has those of the clusters that came before and after it.
     """
 
     path: str
@@ -54,28 +57,31 @@ class Selected(t.NamedTuple):
     raft_index: int
     bundle: str
     archive: ArchiveData
-    reason: str
-    last_revision: int = 0
+    reason: str = ""
+    states: t.Sequence[KnownState] = ()
+    family: t.Sequence[KnownState] = ()
 
 
 class Bucket:
-    """The `clusters` in a downloaded directory. The caller deletes the private directory `work`.
+    """The `clusters` in a directory or, if `backup` is named, in the directories around that file.
 
-    The constructor refuses a directory without any readable backup or increment. Methods raise Refused and OSError.
+    The caller deletes the private directory `work`. Methods raise Refused and OSError.
     """
 
-    def __init__(self, location: Location, identity: Identity, work: str) -> None:
+    def __init__(self, location: Location, identity: Identity, work: str, backup: str = "") -> None:
         self.location = location
-        self._survey = Survey(BucketFiles().add_tree(location.directory), identity, work)
+        self._is_around_backup = bool(backup)
+        files = BucketFiles().add_around(backup) if backup else BucketFiles().add_tree(location.directory)
+        self.survey = Survey(files, identity, work, since=time_in_name(os.path.basename(backup)))
         self._skipped: list[str] = []
-        self.clusters = _clusters_in(self._survey)
-        if not self.clusters:
+        self.clusters = clusters_of(self.survey.histories)
+        if not (self.clusters or backup):
             raise Refused(self._empty_refusal())
 
     @property
     def warnings(self) -> list[str]:
         """A warning for each kind of file that is not used, and for each backup that was tried in vain."""
-        survey = self._survey
+        survey = self.survey
         damaged = list(dict.fromkeys(survey.damaged))
         warnings = [f"A damaged file is left out: {message}." for message in damaged[:_SHOWN_FILES]]
         if len(damaged) > _SHOWN_FILES:
@@ -83,7 +89,7 @@ class Bucket:
         unread = self._unread()
         if unread:
             warnings.append(f"Files that cannot be read are left out ({len(unread)}): {unread[0].message}.")
-        unknown = survey.files.unknown
+        unknown = [] if self._is_around_backup else survey.files.unknown
         if unknown:
             warnings.append(f"Files that are not named like backups are left out ({len(unknown)}): {min(unknown)}.")
         return [*warnings, *self._skipped]
@@ -105,22 +111,46 @@ class Bucket:
             except Refused as refused:
                 if not _is_damage(refused.refusal, backup):
                     raise
-                self._survey.damaged.append(refused.refusal.message)
+                self.survey.damaged.append(refused.refusal.message)
                 refusal = refused.refusal
                 continue
             if choice.is_final(attempts[-1].archive, until) or len(attempts) == _MAX_ATTEMPTS:
                 break
         if not attempts:
             raise Refused(refusal)
-        best = self._keep_best(attempts, until)
-        self._skipped += choice.abandoned_text(history, best.archive, until)
-        # A label leaves out later restores, but their clients have seen higher revisions.
-        whole = next(parts for parts in self.clusters if parts[0] is cluster[0])
-        return best._replace(last_revision=max(part.last_revision for part in whole))
+        return self._with_states(self._keep_best(attempts, until), history)
+
+    def _with_states(self, selected: Selected, history: History) -> Selected:
+        """Adds the states that the selected history and the stray files show, and those of its whole cluster."""
+        strays = self.survey.strays
+        if self.location.label:
+            unread = {file.path for file in self.survey.unread}
+            strays = [state for state in strays if state.member_ids or state.path not in unread]
+        # A label leaves out later restores, but the new cluster replaces those too.
+        whole = next(cluster for cluster in self.clusters if history in cluster)
+        family = [state for part in whole for state in furthest_states(part)]
+        return selected._replace(states=[*furthest_states(history), *strays], family=family)
+
+    def continue_backup(self, path: str, snapshot: Snapshot, until: str, stops_at_target: bool) -> Selected | None:
+        """Bundles the increments that continue the verified backup at `path`. Returns None if its cluster has none."""
+        named = named_state(path, snapshot)
+        related = [history for history in self.survey.histories if named.is_same_cluster(history_state(history))]
+        # A cluster that was created again has the same IDs, so the content of the increments must decide.
+        history = History("", [series for part in related for series in part.series])
+        backup = series_of(path, BackupName(""), named.member_ids)._replace(
+            cluster_id=named.cluster_id, raft_index=named.raft_index, taken_at=named.time
+        )
+        stems = [series.stem for series in history.series if series.stem]
+        stems += self.survey.unidentified_of(named.member_ids, 0)
+        if not stems:
+            return None
+        wanted = Wanted(os.path.basename(path), named.member_ids, named.cluster_id, named.time)
+        request = Request(snapshot.path, self.location.directory, wanted, until, stops_at_target)
+        return self._bundle(backup, snapshot, request, stems, tempfile.mkdtemp(dir=self.survey.work))
 
     def _choose_cluster(self) -> Cluster:
-        """Returns the cluster to restore. Unless the user has named it, no unread file may be of a later one."""
-        cluster = choice.choose_cluster(self.clusters, self.location)
+        """Returns the cluster to restore. Unless the user has named it, no other file may be of a later one."""
+        cluster = choice.choose_cluster(self.clusters, self.location, self.survey.strays)
         if isinstance(cluster, Refusal):
             raise Refused(cluster)
         # Unread increments of the cluster's own members count as a gap, unless another host has their writes.
@@ -136,13 +166,13 @@ class Bucket:
     def _unread(self, since: float = 0, member_ids: t.Container[str] = ()) -> list[Refusal]:
         """Returns why directories, and files from this time on, cannot be read. Omits these members' increments."""
         files = [
-            file for file in self._survey.unread if not (0 < file.taken_at < since or file.member_id in member_ids)
+            file for file in self.survey.unread if not (0 < file.taken_at < since or file.member_id in member_ids)
         ]
-        return [*self._survey.files.unreadable, *(file.refusal for file in files)]
+        return [*self.survey.files.unreadable, *(file.refusal for file in files)]
 
     def _attempt(self, history: History, backup: Series, until: str, reads_all: bool, stops: bool) -> Selected:
         """Verifies one backup, and bundles the increments that continue it in a new directory."""
-        survey = self._survey
+        survey = self.survey
         directory = tempfile.mkdtemp(dir=survey.work)
         try:
             snapshot = _verify_backup(backup, history.cluster_id, directory, survey.identity)
@@ -156,13 +186,21 @@ class Bucket:
         stems += survey.unidentified_of({*history.member_ids, *member_ids}, history.begins_at)
         wanted = Wanted(os.path.basename(backup.backup), member_ids, history.cluster_id, backup.taken_at, is_alone=True)
         request = Request(snapshot.path, self.location.directory, wanted, until, stops)
+        selected = self._bundle(backup, snapshot, request, stems, directory)
+        archive = choice.settle(selected.archive, history, backup, until)
+        return selected._replace(archive=archive, reason=choice.reason_text(history, backup, until, archive))
+
+    def _bundle(
+        self, backup: Series, snapshot: Snapshot, request: Request, stems: t.Iterable[str], directory: str
+    ) -> Selected:
+        """Writes those increments of the series `stems` that continue a verified backup to a file in `directory`."""
         bundle = os.path.join(directory, "increments.tar")
-        found = survey.increments(dict.fromkeys(stems))
-        archive = choice.settle(collect_among(found, request, bundle), history, backup, until)
-        survey.damaged += found.problems.values()
-        _require_same_clocks(found, archive, backup, until)
-        reason = choice.reason_text(history, backup, until, archive)
-        return Selected(backup.backup, snapshot, backup.raft_index, bundle, archive, reason)
+        found = self.survey.increments(dict.fromkeys(stems))
+        archive, warnings = collect(found, request, bundle)
+        self.survey.damaged += found.problems.values()
+        self._skipped += [] if request.wanted.is_alone else warnings
+        _require_same_clocks(found, archive, backup, request.until)
+        return Selected(backup.backup, snapshot, backup.raft_index, bundle, archive)
 
     def _keep_best(self, attempts: t.Sequence[Selected], until: str) -> Selected:
         """Returns the attempt that gets closest to the target, and deletes the files of the others."""
@@ -224,15 +262,8 @@ def _verify_backup(backup: Series, cluster_id: str, directory: str, identity: Id
     plain = decrypt_into(path, directory, identity) if is_encrypted(path) else path
     with refusals_naming(plain, path):
         snapshot = read_snapshot(plain, counts_keys=True)
-    return snapshot._replace(cluster_id=snapshot.cluster_id or cluster_id or None, taken_at=utc_text(backup.taken_at))
-
-
-def _clusters_in(survey: Survey) -> list[Cluster]:
-    return clusters_of(histories_of(survey.series), functools.partial(has_data_of, survey))
-
-
-def further_than(reach: Reach, identity: Identity, work: str) -> Further | None:
-    """Returns where the files around a backup have later writes than its replay, if they have. Raises OSError."""
-    files = BucketFiles().add_neighbors(reach.path)
-    survey = Survey(files, identity, work, since=time_in_name(os.path.basename(reach.path)))
-    return find_further(_clusters_in(survey), reach)
+    return snapshot._replace(
+        cluster_id=snapshot.cluster_id or cluster_id or None,
+        taken_at=utc_text(backup.taken_at),
+        is_stale=backup.file_name.is_stale,
+    )

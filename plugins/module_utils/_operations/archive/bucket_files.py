@@ -5,20 +5,23 @@
 
 from __future__ import annotations
 
+import math
 import os
 import re
 import typing as t
 
-from ..._core.archive.increments import Name, parse_name
+from ..._core.archive.increments import Name, parse_name, parse_unfinished_name
 from ..._core.archive.listing import Location
+from ..._core.backup.names import parse_backup_name
 from ..._core.refusals.refusal import Refusal
 from ..backup.catalog import identify_backup
 from ..backup.snapshot_records import SUFFIX
 from ..backup.verification import path_error
 from .directory import ENCRYPTED, IncrementPath
 
-# An off-site command copies no record, and may add a prefix.
-_BACKUP = re.compile(r"\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ(?:_\d+)?\.db(?:\.age)?\Z")
+_MAY_BE_SNAPSHOT = re.compile(r"\.db|snap", re.IGNORECASE)
+# A named backup may be in a directory with a large tree below it, such as a home directory.
+_LEVELS_BELOW_BACKUP = 3
 _LABEL = re.compile(r"[0-9a-f]{1,16}(-\S+)?")
 
 
@@ -37,31 +40,37 @@ class File(t.NamedTuple):
 class BucketFiles:
     """The files of some directories. `increments` has each series under its stem: its paths up to the member ID.
 
-    `unknown` has the files that are neither backups nor increments, and `unreadable` a refusal for each directory that
-    cannot be listed.
+    `remnants` are named after a backup or an increment, like an unfinished transfer or a record. `unknown` has the
+    other files that may be snapshots, and `unreadable` a refusal for each directory that cannot be listed.
     """
 
     def __init__(self) -> None:
         self.backups: list[str] = []
         self.increments: dict[str, list[File]] = {}
+        self.remnants: list[str] = []
         self.unknown: list[str] = []
         self.unreadable: list[Refusal] = []
         self._visited: set[str] = set()
 
-    def add_tree(self, directory: str) -> BucketFiles:
-        """Adds the files in and below a directory, except hidden ones."""
-        for subdirectory in self._add_directory(directory):
-            self.add_tree(subdirectory)
+    def add_tree(self, directory: str, levels: float = math.inf) -> BucketFiles:
+        """Adds the files in a directory, and in up to `levels` of subdirectories that are not hidden."""
+        subdirectories = self._add_directory(directory)
+        for subdirectory in subdirectories if levels else ():
+            self.add_tree(subdirectory, levels - 1)
         return self
 
-    def add_neighbors(self, backup: str) -> BucketFiles:
-        """Adds the files beside a backup, and those in the directories beside its own, which other hosts may have."""
+    def add_around(self, backup: str) -> BucketFiles:
+        """Adds the files in and below a backup's directory, and in those beside it, which other hosts may have."""
         own = os.path.dirname(backup)
+        self.add_tree(own, _LEVELS_BELOW_BACKUP)
+        unreadable = list(self.unreadable)
         is_nested = os.path.basename(own) == ENCRYPTED
         parent = os.path.dirname(os.path.dirname(own) if is_nested else own)
-        for directory in (own, *self._add_directory(parent)):
+        for directory in self._add_directory(parent):
             self._add_directory(directory)
             self._add_directory(os.path.join(directory, ENCRYPTED))
+        # Those directories may belong to other users.
+        self.unreadable = unreadable
         return self
 
     def _add_directory(self, directory: str) -> list[str]:
@@ -74,34 +83,37 @@ class BucketFiles:
         try:
             with os.scandir(directory) as entries:
                 for entry in entries:
-                    if entry.name.startswith(".") or entry.name == "lost+found":
-                        continue
-                    if entry.is_dir():
+                    if not entry.is_dir():
+                        self._add_file(entry)
+                    elif not entry.name.startswith(".") and entry.name != "lost+found":
                         subdirectories.append(entry.path)
-                    else:
-                        self._add_file(entry.path, entry.name)
         except OSError as error:
             self.unreadable.append(path_error(directory, error).refusal)
         return sorted(subdirectories)
 
-    def _add_file(self, path: str, file_name: str) -> None:
-        name = parse_name(file_name)
-        if name:
+    def _add_file(self, entry: os.DirEntry[str]) -> None:
+        """Sorts a file into one of the lists, or ignores it. A hidden one may be an unfinished transfer."""
+        path = entry.path
+        is_hidden = entry.name.startswith(".")
+        name = parse_name(entry.name)
+        if name and not is_hidden:
             # Only the tail is kept for each of what may be a million files.
-            end = path.rindex(".", 0, path.rindex(".increment"))
+            end = path.rindex(".", 0, path.rindex("-"))
             self.increments.setdefault(path[:end], []).append(File(name.first, name.last, path[end:]))
-        elif not file_name.endswith(SUFFIX):
-            self._add_other_file(path)
-
-    def _add_other_file(self, path: str) -> None:
-        """Adds a file that may be a backup. The saved result of a replay is none, because no increment continues it."""
-        backup = identify_backup(path)
-        if backup and backup.record.replay:
-            return
-        if backup or _BACKUP.search(path):
+        elif not is_hidden and _is_backup(path):
             self.backups.append(path)
-        else:
+        elif parse_backup_name(entry.name, may_have_suffix=True) or parse_unfinished_name(entry.name):
+            self.remnants.append(path)
+        elif _MAY_BE_SNAPSHOT.search(entry.name) and entry.is_file() and not path.endswith(SUFFIX):
             self.unknown.append(path)
+
+
+def _is_backup(path: str) -> bool:
+    """Returns whether a file has a backup's record or name. No increment continues the saved result of a replay."""
+    backup = identify_backup(path)
+    if backup:
+        return not backup.record.replay
+    return parse_backup_name(os.path.basename(path)) is not None
 
 
 def parse_location(path: str) -> Location | None:

@@ -11,35 +11,23 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ..._core.archive.forks import Fork, fork_of, latest_backups, of_same_cluster
+from ..._core.archive.forks import Fork, fork_of, of_same_cluster
 from ..._core.archive.increments import Header, Name
 from ..._core.archive.selection import Selection
 from ..._core.records.snapshots import ArchiveData
-from ..backup.encrypted import Identity
 from ..host.digest import file_digest
 from .chain import Chain, Request
 from .conflicts import Conflicts
-from .directory import find_increments
 from .found_increments import FoundIncrements
 
-__all__ = ["Request", "collect", "collect_among"]
 
-
-def collect(request: Request, bundle_path: str, identity: Identity | None) -> tuple[ArchiveData, list[str]]:
+def collect(found: FoundIncrements, request: Request, bundle_path: str) -> tuple[ArchiveData, list[str]]:
     """Writes the increments that continue a backup to the tar file `bundle_path`.
 
-    Returns a description of the archive, and warnings. `identity` decrypts increments, and is None on a host. Raises
-    Refused and OSError.
+    Returns a description of the archive, and warnings. Raises Refused and OSError.
     """
-    unreadable: list[str] = []
-    found = FoundIncrements(find_increments(request.directory, unreadable=unreadable), bundle_path, identity)
     collector = _Collector(found, request, bundle_path)
-    return collector.choose_history(), [*unreadable, *collector.warnings]
-
-
-def collect_among(found: FoundIncrements, request: Request, bundle_path: str) -> ArchiveData:
-    """Does the same as `collect` with increments that are already known to be of the backup's cluster."""
-    return _Collector(found, request, bundle_path).choose_history()
+    return collector.choose_history(), collector.warnings
 
 
 class _Collector:
@@ -74,7 +62,7 @@ class _Collector:
         """Ends the chain before an entry whose history is in doubt, and describes that as a gap."""
         archive = self._describe(self._new_chain().follow(before=index), None)
         known_index = max(archive["known_index"], archive["last_index"] + 1)
-        return {**archive, "gap": cause, "is_ambiguous": True, "known_index": known_index, "later_backup": ""}
+        return {**archive, "gap": cause, "is_ambiguous": True, "known_index": known_index}
 
     def _unreadable_repeats(self, chain: Chain) -> t.Iterator[tuple[Name, Name]]:
         """Yields each increment of the chain for which its series has an unreadable one with the same first entry."""
@@ -119,23 +107,18 @@ class _Collector:
             "directories": sorted({os.path.dirname(self._found.path_of(header)) for header in chain.headers}),
             "last_index": chain.reached,
             "last_digest": last.last_digest if last else "",
+            "last_term": last.term if last else chain.ending.term,
+            "revision": _revision_at_end(last) if last else chain.ending.revision,
+            "current_at": chain.current_at,
             "begins_at": chain.timeline.begins_at,
             "ends_at": chain.timeline.ends_at,
             "clock_stepped_back": chain.timeline.clock_stepped_back,
             "moment": chain.timeline.moment,
             "gap": self._gap_text(chain) if unreached else "",
             "known_index": max((series[-1].last for series in unreached), default=chain.reached),
-            "later_backup": self._later_backup(chain, unreached),
             "fork": fork.text if fork else "",
             "is_ambiguous": False,
         }
-
-    def _later_backup(self, chain: Chain, unreached: t.Sequence[t.Sequence[Name]]) -> str:
-        """Returns the newest backup of the series after a gap, or an empty string if it may be abandoned."""
-        headers = [header for series in unreached for name in series for header in self._found.headers(name)]
-        backups = {header.base.name for header in headers if not self._selection.is_own(header.name)}
-        backups &= latest_backups([*chain.headers, *headers])
-        return max(backups - {header.base.name for header in chain.headers}, default="")
 
     def _gap_text(self, chain: Chain) -> str:
         """Returns why the chain does not reach the later increments."""
@@ -153,3 +136,9 @@ class _Collector:
         warning = f"The increments {name.backup}.{name.member_id}.* do not continue this backup."
         if warning not in self.warnings:
             self.warnings.append(warning)
+
+
+def _revision_at_end(header: Header) -> int:
+    """Returns the revision after an increment's last entry, or 0 if unknown."""
+    checkpoint = header.checkpoint
+    return checkpoint.revision if checkpoint and checkpoint.index >= header.last else 0

@@ -15,12 +15,11 @@ import os
 import typing as t
 
 from ..._core.archive.increments import Name, parse_name
+from ..._core.backup.names import short_name
 from ..host.atomic import remove
 
 # The subdirectory with the encrypted copies, which a command may mirror.
 ENCRYPTED = "encrypted"
-# A backup may be in a directory with a large tree below it, such as a home directory.
-_SEARCHED_LEVELS = 3
 
 
 class IncrementPath(t.NamedTuple):
@@ -30,43 +29,35 @@ class IncrementPath(t.NamedTuple):
     path: str
 
 
-def find_increments(
-    directory: str, levels: int = _SEARCHED_LEVELS, unreadable: list[str] | None = None
-) -> t.Iterator[IncrementPath]:
-    """Yields the increment files in a directory and up to `levels` below it.
-
-    Adds a warning to `unreadable` for each directory that cannot be listed.
-    """
-    try:
-        with os.scandir(directory) as listing:
-            entries = [entry for entry in listing if not entry.name.startswith(".")]
-    except OSError as error:
-        if unreadable is not None:
-            unreadable.append(f"{directory} cannot be searched for increments: {error.strerror}.")
-        return
-    for entry in entries:
-        name = parse_name(entry.name)
+def find_increments(directory: str) -> t.Iterator[IncrementPath]:
+    """Yields the increment files in a host's directory, if that exists. Raises OSError."""
+    for file_name in _file_names(directory):
+        name = parse_name(file_name)
         if name:
-            yield IncrementPath(name, entry.path)
-        elif levels and os.path.isdir(entry.path):
-            yield from find_increments(entry.path, levels - 1, unreadable)
+            yield IncrementPath(name, os.path.join(directory, file_name))
 
 
-def has_increments(backup: str) -> bool:
-    """Returns whether there are increments, of any backup, in or below the directory of this backup file."""
-    return any(find_increments(os.path.dirname(backup)))
+def _file_names(directory: str) -> list[str]:
+    try:
+        return [name for name in os.listdir(directory) if not name.startswith(".")]
+    except FileNotFoundError:
+        return []
 
 
 def backup_file(backup_name: str) -> str:
     return f"{backup_name}.db"
 
 
+def backups_by_short_name(file_names: t.Iterable[str]) -> dict[str, str]:
+    """Returns the plain backups among a host's files, by the name with which those of their increments begin."""
+    return {short_name(name[: -len(".db")]): name for name in file_names if name.endswith(".db")}
+
+
 def remove_orphans(directory: str, spared_backup: str = "") -> None:
     """Deletes the increments whose backup is gone, except those of the file `spared_backup`. Raises OSError."""
-    kept = {*os.listdir(directory), os.path.basename(spared_backup)}
+    kept = backups_by_short_name([*os.listdir(directory), os.path.basename(spared_backup)])
     for place in (directory, os.path.join(directory, ENCRYPTED)):
-        orphans = [path for name, path in find_increments(place, levels=0) if backup_file(name.backup) not in kept]
-        remove(*orphans)
+        remove(*(path for name, path in find_increments(place) if name.backup not in kept))
 
 
 @contextlib.contextmanager

@@ -104,6 +104,7 @@ def parse_base(fields: t.Mapping[str, t.Any]) -> Base:
         raft_index=field(fields, "raft_index", int),
         fingerprint=field(fields, "fingerprint", str),
         finished_at=float(fields["finished_at"]),
+        origin=str(fields.get("origin", "")),
     )
 
 
@@ -120,6 +121,7 @@ def _parse_header(fields: t.Mapping[str, t.Any]) -> tuple[Header, str]:
         not_before=float(fields["not_before"]),
         not_after=float(fields["not_after"]),
         clock_stepped_back=field(fields, "clock_stepped_back", bool),
+        term=int(fields.get("term", 0)),
     )
     if fields.get("checkpoint"):
         header = header._replace(checkpoint=_parse_checkpoint(fields["checkpoint"]), since=field(fields, "since", int))

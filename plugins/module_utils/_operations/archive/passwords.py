@@ -17,7 +17,7 @@ from ..cluster.exceptions import Refused
 from ..data.database_file import read_database_file
 from ..host.atomic import remove
 from .capture import EndOfSeries
-from .directory import backup_file, find_increments
+from .directory import backups_by_short_name, find_increments
 from .increment_file import DamagedIncrement, Increment
 
 
@@ -40,9 +40,10 @@ def remove_with_passwords(directory: str, only: t.Container[str] | None = None) 
     """
     warnings = []
     hashes_passwords = functools.lru_cache(maxsize=None)(_hashes_passwords)
-    for name, path in find_increments(directory, levels=0):
+    backups = backups_by_short_name(os.listdir(directory))
+    for name, path in find_increments(directory):
         is_wanted = only is None or name.text in only
-        if not is_wanted or hashes_passwords(os.path.join(directory, backup_file(name.backup))):
+        if not is_wanted or hashes_passwords(os.path.join(directory, backups.get(name.backup, ""))):
             continue
         with contextlib.suppress(DamagedIncrement, Refused, FileNotFoundError), open(path, "rb") as file:
             if any(map(has_password, Increment(file, path).entries())):

@@ -9,7 +9,8 @@ import contextlib
 import os
 import typing as t
 
-from ..._core.archive.increments import Base, Header, last_reachable, time_in_name
+from ..._core.archive.increments import Base, Header, last_reachable
+from ..._core.backup.names import time_in_name
 from ..._core.state.times import unix_time
 from ..._formats.raft.continuation import MissingEntries
 from ..data.data_dir import wal_directory
@@ -79,8 +80,8 @@ def rewind_series(state: State, store: Store, data_dir: str, wal_dir: str) -> St
 
 def _first_header(state: State, store: Store) -> Header | None:
     """Returns the header of the current series' first intact increment on this host, if there is one."""
-    for name, path in sorted(find_increments(store.directory, levels=0)):
-        if name.series == (state.base.name, state.member_id):
+    for name, path in sorted(find_increments(store.directory)):
+        if name.series == state.series:
             with contextlib.suppress(DamagedIncrement), open(path, "rb") as file:
                 return Increment(file, path).header
     return None
@@ -98,8 +99,8 @@ def switch_series(state: State, backup: BackupStatus, store: Store, destination:
         return state
     later = [
         increment
-        for increment in sorted(find_increments(store.directory, levels=0))
-        if increment.name.series == (state.base.name, state.member_id)
+        for increment in sorted(find_increments(store.directory))
+        if increment.name.series == state.series
         and base.raft_index < increment.name.last <= state.last_write
     ]
     if last_reachable(base.raft_index, [increment.name for increment in later]) < state.last_write:
@@ -116,7 +117,7 @@ def _base_of(backup: BackupStatus) -> Base:
     ending = read_ending(path)
     # The file's time is the lower one if the clock has stepped back meanwhile.
     finished_at = max(os.path.getmtime(path), unix_time(backup["newest"]["taken_at"]))
-    return Base(name, ending.raft_index, ending.fingerprint, finished_at)
+    return Base(name, ending.raft_index, ending.fingerprint, finished_at, ending.origin)
 
 
 def _failed_upload(backup: BackupStatus) -> list[str]:

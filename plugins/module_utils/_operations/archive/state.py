@@ -9,6 +9,7 @@ import os
 import typing as t
 
 from ..._core.archive.increments import Base
+from ..._core.backup.names import short_name
 from ..._formats.raft.committed import Position
 from ..host.stored_format import Fields, StoredFormat, field
 from .increment_file import parse_base
@@ -45,6 +46,15 @@ class State(t.NamedTuple):
     revision: int = 0
     # The etcd version that has applied the writes since `base`; empty if unknown.
     etcd_version: str = ""
+
+    @property
+    def series(self) -> tuple[str, str]:
+        """The key of the current increments, as in their names."""
+        return short_name(self.base.name), self.member_id
+
+    def is_in_series(self, file_name: str) -> bool:
+        """Returns whether a file is the current backup or one of its increments."""
+        return file_name.startswith(f"{short_name(self.base.name)}.")
 
 
 def read_state(directory: str) -> State | None:

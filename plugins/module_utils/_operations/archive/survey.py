@@ -3,30 +3,36 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Describes the series in a downloaded directory, and decrypts as few files as possible for that.
 
-It reads the first increment of each series, and the last before each gap. It reads a backup only if that has neither
-increments nor a record.
+It reads the first increment of each series, and the last before each gap. It reads a backup only if nothing else
+describes it, or for the origin of a restored cluster.
 """
 
 from __future__ import annotations
 
 import contextlib
 import os
+import tempfile
 import typing as t
 
-from ..._core.archive.histories import START_SECONDS, Series, Span
-from ..._core.archive.increments import Header, Name, time_in_name
+from ..._core.archive.histories import START_SECONDS, Series, Span, histories_of
+from ..._core.archive.increments import Header, Name, parse_unfinished_name
+from ..._core.archive.states import furthest_states
+from ..._core.backup.later_writes import BACKUP, INCREMENT, RESTORE_MARGIN, KnownState
+from ..._core.backup.names import BackupName, parse_backup_name, time_in_name
 from ..._core.backup.snapshot_refusals import damaged
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import hex_id
 from ..._core.state.times import utc_text
+from ..._formats.bbolt.database_content import DatabaseContent
 from ..backup.age import is_encrypted
 from ..backup.catalog import identify_backup
 from ..backup.encrypted import Identity, decrypt_into
+from ..backup.snapshot_records import SUFFIX, read_record
 from ..backup.verification import path_error, verify_checksum
 from ..cluster.exceptions import Refused
 from ..data.database_file import read_database_file
-from ..host.atomic import remove_tree
+from ..data.known_state import state_in
 from .bucket_files import BucketFiles, File
 from .directory import IncrementPath
 from .found_increments import FoundIncrements, Unusable
@@ -43,13 +49,15 @@ class Unread(t.NamedTuple):
     taken_at: float
     refusal: Refusal
     member_id: str = ""
+    path: str = ""
 
 
 class Survey:
-    """The `series` in a directory's files. `work` is a private directory for decrypted copies.
+    """The `series` and `histories` in a directory's files. `work` is a private directory for decrypted copies.
 
-    `damaged` has a message for each damaged file that was read. Backups from before the Unix time `since` are left out,
-    unless increments describe them.
+    `strays` are the states in the files that belong to no series, because they are unfinished, unreadable or have other
+    names. `damaged` has a message for each damaged file that was read. Backups from before the Unix time `since` are
+    left out if only their content would describe them.
     """
 
     def __init__(self, files: BucketFiles, identity: Identity, work: str, since: float = 0) -> None:
@@ -57,25 +65,79 @@ class Survey:
         self.identity = identity
         self.work = work
         self.series: list[Series] = []
+        self.strays: list[KnownState] = []
         self.unread: list[Unread] = []
         self.damaged: list[str] = []
         self._unidentified: dict[str, Name] = {}
         self._failures: list[Refusal] = []
+        self._add_series(since)
+        self._add_origins()
+        self.histories = histories_of(self.series)
+        self._add_remnants()
+        for path in sorted(files.unknown):
+            with contextlib.suppress(Refused, OSError):
+                self.strays.append(self._read_other_snapshot(path))
+
+    def _add_series(self, since: float) -> None:
+        """Describes each series of increments together with its backup, and then the other backups."""
         by_backup: dict[str, list[Series]] = {}
-        for stem in sorted(files.increments):
+        for stem in sorted(self.files.increments):
             series = self._read_series(stem)
             if series:
-                by_backup.setdefault(stem.rpartition(".")[0], []).append(series)
+                prefix = stem[: stem.rindex(series.file_name.time)]
+                by_backup.setdefault(prefix + series.file_name.stem, []).append(series)
         described = set()
-        for path in sorted(files.backups):
+        for path in sorted(self.files.backups):
             own = by_backup.get(path.rpartition(".db")[0], ())
-            # Two hosts may have uploaded a backup of the same second to one directory.
+            name = parse_backup_name(os.path.basename(path)) or BackupName("")
+            # Two hosts may have uploaded to a name that has only the time.
             if len(own) == 1:
                 self.series.append(own[0]._replace(backup=path))
                 described.add(own[0].stem)
-            elif not 0 < time_in_name(os.path.basename(path)) < since:
+            elif name.cluster_id:
+                self.series.append(series_of(path, name, [name.member_id]))
+            elif not name.time or time_in_name(name.time) >= since:
                 self._add_backup(path)
         self.series += [series for own in by_backup.values() for series in own if series.stem not in described]
+
+    def _add_origins(self) -> None:
+        """Reads one backup of each restored cluster that has no increments, which would have its origin."""
+        attempts = {series.cluster_id: _ATTEMPTS for series in self.series if series.stem or series.origin_text}
+        for position, series in sorted(enumerate(self.series), key=lambda pair: -pair[1].raft_index):
+            tried = attempts.get(series.cluster_id, 0)
+            if series.file_name.cluster_id and series.revision > RESTORE_MARGIN and tried < _ATTEMPTS:
+                attempts[series.cluster_id] = tried + 1
+                with contextlib.suppress(Refused, OSError):
+                    self.series[position] = series._replace(origin_text=self._read_origin(series.backup))
+                    attempts[series.cluster_id] = _ATTEMPTS
+
+    def _read_origin(self, path: str) -> str:
+        record = read_record(path)
+        return record.origin if record and record.origin is not None else self._read_content(path).origin
+
+    def _add_remnants(self) -> None:
+        """Adds what the names of unfinished transfers and of lone records show."""
+        complete = {parse_backup_name(os.path.basename(path)) for path in self.files.backups}
+        for path in sorted(self.files.remnants):
+            increment = parse_unfinished_name(os.path.basename(path))
+            name = parse_backup_name(os.path.basename(path), may_have_suffix=True)
+            if increment:
+                self.strays.append(_increment_state(path, increment))
+            elif name not in complete:
+                self.strays.append(_unread_state(path))
+
+    def states(self, is_on_host: bool = False) -> list[KnownState]:
+        """Returns the furthest states that the files show of each cluster, and those of the stray files."""
+        return [*(state for part in self.histories for state in furthest_states(part, is_on_host)), *self.strays]
+
+    def states_around(self, named: KnownState) -> list[KnownState]:
+        """Returns the states in the directory of a named backup, and those beside it that are known to be related."""
+        own = os.path.join(os.path.dirname(named.path), "")
+        return [
+            state
+            for state in self.states()
+            if state.path.startswith(own) or state.is_same_cluster(named) or named.is_replaced_by(state)
+        ]
 
     def unidentified_of(self, member_ids: t.Container[str], since: float) -> list[str]:
         """Returns the stems of these members' series, from this time on, of which no increment can be read."""
@@ -90,15 +152,21 @@ class Survey:
     def reader(self, found: t.Iterable[IncrementPath] = ()) -> FoundIncrements:
         return FoundIncrements(found, os.path.join(self.work, "increment"), self.identity)
 
-    @contextlib.contextmanager
-    def plain_backup(self, path: str) -> t.Iterator[str]:
-        """Yields a backup's path, or that of a temporary decrypted copy. Raises Refused and OSError."""
-        directory = os.path.join(self.work, "backup")
-        os.mkdir(directory, 0o700)
-        try:
-            yield decrypt_into(path, directory, self.identity) if is_encrypted(path) else path
-        finally:
-            remove_tree(directory)
+    def _read_content(self, path: str) -> DatabaseContent:
+        """Returns the metadata in a snapshot, which it decrypts if needed. Raises Refused and OSError."""
+        with contextlib.ExitStack() as stack:
+            plain = path
+            if is_encrypted(path):
+                plain = decrypt_into(path, stack.enter_context(tempfile.TemporaryDirectory(dir=self.work)), self.identity)
+            content = read_database_file(plain)
+        if not (content and content.members):
+            raise Refused(damaged(path, "its members cannot be read"))
+        return content
+
+    def _read_other_snapshot(self, path: str) -> KnownState:
+        """Returns the state in a snapshot that is not named like a backup. Raises Refused and OSError."""
+        content = self._read_content(path)
+        return state_in(content, BACKUP, path)._replace(restore_from=path)
 
     def _read_series(self, stem: str) -> Series | None:
         """Describes a series by some of its increments, or returns None if none can be read."""
@@ -115,24 +183,27 @@ class Survey:
         spans = tuple(_spans(files, header_of))
         first = next(filter(None, map(header_of, files)), None)
         if first is None:
-            name = files[0].found(stem).name
+            name, path = files[-1].found(stem)
             self._unidentified[stem] = name
+            self.strays.append(_increment_state(path, name))
             self.unread += [Unread(time_in_name(name.backup), cause, name.member_id) for cause in self._failures[:1]]
             return None
         self.damaged += [refusal.message for refusal in self._failures]
         base = first.base
         has_start = first.first <= base.raft_index + 1
+        file_name = parse_backup_name(f"{base.name}.db") or BackupName("")
         return Series(
             backup="",
             directory=os.path.dirname(stem),
-            name=base.name,
             taken_at=time_in_name(base.name),
             finished_at=base.finished_at,
             raft_index=base.raft_index,
-            revision=first.since if has_start else 0,
+            revision=file_name.revision or (first.since if has_start else 0),
             cluster_id=first.cluster_id,
             member_ids=frozenset([first.member_id]),
             last_index=max(file.last for file in files),
+            file_name=file_name,
+            origin_text=base.origin,
             member_id=first.member_id,
             stem=stem,
             is_after_gap=not (has_start and first.previous_digest),
@@ -165,43 +236,73 @@ class Survey:
             except OSError as error:
                 raise path_error(path, error) from error
         except Refused as refused:
+            self.strays.append(_unread_state(path))
             if refused.refusal.code in DAMAGE:
                 self.damaged.append(refused.refusal.message)
             else:
-                self.unread.append(Unread(time_in_name(os.path.basename(path)), refused.refusal))
+                self.unread.append(Unread(time_in_name(os.path.basename(path)), refused.refusal, path=path))
 
     def _read_backup(self, path: str) -> Series:
         """Describes a backup by its record, or else by its content. Raises Refused and OSError."""
         backup = identify_backup(path)
         record = backup.record if backup else None
-        if record and record.raft_index:
-            index = record.raft_index
-            revision = record.revision
-            member_ids = [member.member_id for member in record.members or ()]
-        else:
-            with self.plain_backup(path) as plain:
-                # age has authenticated a decrypted file.
-                if plain == path and not record:
-                    verify_checksum(path)
-                content = read_database_file(plain)
-            if not (content and content.members):
-                raise Refused(damaged(path, "its members cannot be read"))
-            index = content.consistent_index or 0
-            revision = content.revision
-            member_ids = [*(member.member_id for member in content.members), *(content.removed or ())]
         taken_at = backup.taken if backup else time_in_name(os.path.basename(path))
-        return Series(
-            backup=path,
-            directory=os.path.dirname(path),
-            name=utc_text(taken_at).replace(":", "-"),
-            taken_at=taken_at,
-            finished_at=taken_at + START_SECONDS,
-            raft_index=index,
-            revision=revision or 0,
+        if record and record.raft_index:
+            state = _unread_state(path)._replace(origin_text=record.origin or "")
+        else:
+            # age authenticates a file that it decrypts.
+            if not (record or is_encrypted(path)):
+                verify_checksum(path)
+            state = state_in(self._read_content(path), BACKUP, path)
+        name = BackupName(
+            time=utc_text(taken_at).replace(":", "-"),
             cluster_id=(record and record.cluster_id) or "",
-            member_ids=frozenset(map(hex_id, member_ids)),
-            last_index=index,
+            term=state.term,
+            raft_index=state.raft_index,
+            revision=state.revision,
+            auth_revision=state.auth_revision,
+            is_stale=bool(record and record.is_stale),
         )
+        return series_of(path, name, state.member_ids)._replace(origin_text=state.origin_text)
+
+
+def series_of(path: str, name: BackupName, member_ids: t.Iterable[str]) -> Series:
+    """Returns the series of a backup that has no increments."""
+    taken_at = time_in_name(name.time)
+    return Series(
+        backup=path,
+        directory=os.path.dirname(path),
+        taken_at=taken_at,
+        finished_at=taken_at + START_SECONDS,
+        raft_index=name.raft_index,
+        revision=name.revision,
+        cluster_id=name.cluster_id,
+        member_ids=frozenset(member_ids),
+        last_index=name.raft_index,
+        file_name=name,
+    )
+
+
+def _increment_state(path: str, name: Name) -> KnownState:
+    return KnownState(INCREMENT, path, name.cluster_id, (name.member_id,), name.last)
+
+
+def _unread_state(path: str) -> KnownState:
+    """Returns what the name or else the record of a backup shows. That may be only a time."""
+    name = parse_backup_name(os.path.basename(path), may_have_suffix=True) or BackupName("")
+    state = KnownState(BACKUP, path, name.cluster_id, time=time_in_name(name.time))
+    if name.cluster_id:
+        position = {field: getattr(name, field) for field in ("raft_index", "term", "revision", "auth_revision")}
+        return state._replace(member_ids=(name.member_id,), **position)
+    record = read_record(path[: -len(SUFFIX)] if path.endswith(SUFFIX) else path)
+    if record is None:
+        return state
+    return state._replace(
+        cluster_id=record.cluster_id or "",
+        member_ids=tuple(hex_id(member.member_id) for member in record.members or ()),
+        raft_index=record.raft_index or 0,
+        revision=record.revision or 0,
+    )
 
 
 def _spans(files: t.Sequence[File], header_of: t.Callable[[File], Header | None]) -> t.Iterator[Span]:
@@ -221,4 +322,4 @@ def _spans(files: t.Sequence[File], header_of: t.Callable[[File], Header | None]
         if header:
             first, count = runs[header.last]
             revision = header.checkpoint.revision if header.checkpoint else 0
-            yield Span(first, header.last, count, header.not_after, revision)
+            yield Span(first, header.last, count, header.not_after, revision, header.term)

@@ -8,19 +8,24 @@ from __future__ import annotations
 import contextlib
 import functools
 import glob
+import hashlib
 import itertools
 import os
 import re
 import shutil
+import socket
 import tempfile
 import time
 import typing as t
 
+from ..._core.backup.names import CONTROLLER, BackupName, short_name, taker_name
 from ..._core.backup.snapshot_refusals import unusable_path
 from ..._core.backup.snapshots import SECONDS_PER_DAY, Retention, Snapshot, StoredSnapshot, expired_snapshots
+from ..._core.state.model import hex_id
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.key_history import histories_differ
 from ..cluster.exceptions import Refused
+from ..data.database_file import read_database_file
 from ..host.atomic import flush, remove, remove_tree, rename
 from . import catalog
 from .age import is_encrypted
@@ -41,7 +46,7 @@ from .verification import path_error, read_copy, read_snapshot
 # The name of a snapshot during its transfer.
 STAGING_NAME = "etcd-backup.db"
 _STAGING_PREFIX = ".arriving-"
-_METADATA_FIELDS = ("hash", "cluster_id", "member", "taken_at")
+_METADATA_FIELDS = ("hash", "cluster_id", "member", "taken_at", "is_stale")
 _SHA256 = re.compile("[0-9a-f]{64}")
 
 
@@ -113,12 +118,40 @@ def verify_fetched(fetched: str, metadata: t.Mapping[str, t.Any]) -> Snapshot:
     return snapshot._replace(**{name: metadata[name] for name in _METADATA_FIELDS})
 
 
+def name_backup(snapshot: Snapshot, directory: str, taker: str = "") -> BackupName:
+    """Returns the name for a plain snapshot in a backup directory. By default, this machine counts as the `taker`."""
+    content = read_database_file(snapshot.path)
+    # Some file systems do not allow colons.
+    name = BackupName((snapshot.taken_at or "").replace(":", "-"))
+    if not (content and snapshot.cluster_id):
+        return name
+    senders = (member.member_id for member in snapshot.members or () if member.name == snapshot.member)
+    return name._replace(
+        cluster_id=snapshot.cluster_id,
+        member_id=hex_id(next(senders, 0)),
+        term=content.known_term,
+        raft_index=content.consistent_index or 0,
+        revision=snapshot.revision or 0,
+        auth_revision=content.auth_revision or 0,
+        taker=taker or taker_name(CONTROLLER, location_digest(directory)),
+        is_stale=bool(snapshot.is_stale),
+    )
+
+
+def location_digest(directory: str) -> str:
+    return hashlib.sha256(os.fsencode(f"{socket.gethostname()}:{directory}")).hexdigest()
+
+
 def store_snapshot(
-    snapshot: Snapshot, directory: str, extension: str = catalog.PLAIN_EXTENSION, **details: t.Any
+    snapshot: Snapshot,
+    directory: str,
+    extension: str = catalog.PLAIN_EXTENSION,
+    name: BackupName | None = None,
+    **details: t.Any,
 ) -> Snapshot:
-    """Moves a snapshot to a timestamped name in a directory on the same file system. Raises OSError."""
+    """Moves a snapshot to its name in a backup directory on the same file system. Raises OSError."""
     flush(snapshot.path)
-    placed = snapshot._replace(path=_reserve_path(directory, snapshot.taken_at or "", extension))
+    placed = snapshot._replace(path=_reserve_path(directory, name or name_backup(snapshot, directory), extension))
     try:
         write_record(placed, **details)
         os.rename(snapshot.path, placed.path)
@@ -130,18 +163,20 @@ def store_snapshot(
     return placed
 
 
-def _reserve_path(directory: str, taken_at: str, extension: str) -> str:
-    """Reserves a timestamped path by creating its record file.
+def _reserve_path(directory: str, name: BackupName, extension: str) -> str:
+    """Reserves a backup's path by creating its record file.
 
-    A number is appended if a backup from the same second exists, for example of another cluster.
+    A number follows the time if the cluster has another backup from the same second.
     """
-    # Some file systems do not allow colons.
-    name = os.path.join(directory, taken_at.replace(":", "-"))
-    for number in itertools.count(1):
-        path = name + extension if number == 1 else f"{name}_{number}{extension}"
-        with contextlib.suppress(FileExistsError):
-            os.close(os.open(path + SUFFIX, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600))
-            break
+    records = [file for file in os.listdir(directory) if file.endswith(extension + SUFFIX)]
+    time_part = name.time.partition("_")[0]
+    for number in itertools.count(2):
+        path = os.path.join(directory, name.stem + extension)
+        if not any(record.startswith(f"{short_name(name.stem)}.") for record in records):
+            with contextlib.suppress(FileExistsError):
+                os.close(os.open(path + SUFFIX, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600))
+                break
+        name = name._replace(time=f"{time_part}_{number}")
     return path
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Recognizes, names and describes backups. All code that reads a backup directory starts here.
+"""Recognizes and describes the backups that have a record.
 
 A backup is a file with a record that matches its size. The record, and never the file's name, says whether it is
 encrypted, and whether it was taken from a member or is the result of a replay.
@@ -17,7 +17,6 @@ from stat import S_ISREG
 
 from ..._core.records.snapshots import FoundFile, ListedBackup, Listing, ReplayOrigin, SavedReplay
 from ..._core.state.model import hex_id
-from ..archive.directory import has_increments
 from ..data.database_file import raft_index_of
 from ..data.member_data import stored_key_count
 from .snapshot_records import SUFFIX, Record, parse_time, read_record
@@ -127,7 +126,6 @@ def _describe_file(path: str) -> FoundFile | None:
         "modified": status.st_mtime,
         "record": Path(path + SUFFIX).read_text("utf-8", "replace") if read_record(path) else "",
         "is_replayed": is_replayed(path),
-        "has_increments": has_increments(path),
     }
 
 

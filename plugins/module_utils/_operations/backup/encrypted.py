@@ -13,14 +13,15 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..._core.backup.encryption import unusable_identity
+from ..._core.backup.names import parse_backup_name
 from ..._core.backup.snapshots import Snapshot
 from ..cluster.exceptions import Refused
-from ..data.database_file import raft_index_of
+from ..data.database_file import read_database_file
 from ..data.member_data import stored_key_count
 from ..host.atomic import flush
 from ..host.digest import file_digest
 from . import age, catalog
-from .backups import staging_file, store_snapshot
+from .backups import name_backup, staging_file, store_snapshot
 from .disk_space import require_disk_space
 from .snapshot_records import copy_record, read_record
 
@@ -35,18 +36,21 @@ class Identity(t.NamedTuple):
 def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[str]) -> Snapshot:
     """Adds an encrypted copy of a verified snapshot to a backup directory, and returns that copy.
 
-    The plain file stays. Raises Refused and OSError.
+    The plain file stays. If it is a stored backup, the copy gets its name. Raises Refused and OSError.
     """
+    name = parse_backup_name(os.path.basename(snapshot.path)) or name_backup(snapshot, directory)
     with staging_file(directory, snapshot.size) as path, ThreadPoolExecutor(1) as worker:
         encrypting = worker.submit(_encrypt, snapshot.path, path, recipients)
+        content = read_database_file(snapshot.path)
         details = {
             "recipients": list(recipients),
             "plain": {"size": snapshot.size, "sha256": snapshot.sha256},
-            "raft_index": raft_index_of(snapshot.path),
+            "raft_index": content.consistent_index if content else None,
             "key_count": stored_key_count(snapshot.path),
+            "origin": content.origin if content else "",
         }
         encrypted = snapshot._replace(path=path, sha256=encrypting.result(), size=os.path.getsize(path))
-        return store_snapshot(encrypted, directory, catalog.ENCRYPTED_EXTENSION, **details)
+        return store_snapshot(encrypted, directory, catalog.ENCRYPTED_EXTENSION, name, **details)
 
 
 def _encrypt(source: str, target: str, recipients: t.Sequence[str]) -> str:

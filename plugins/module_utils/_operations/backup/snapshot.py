@@ -122,7 +122,11 @@ def _take_from_any_member(
             for member in damaged
         ]
         snapshot = verified._replace(
-            hash=None, cluster_id=hex_id(cluster.cluster_id), member=source.member.name, taken_at=taken_at
+            hash=None,
+            cluster_id=hex_id(cluster.cluster_id),
+            member=source.member.name,
+            taken_at=taken_at,
+            is_stale=bool(source.warning),
         )
         # Only after verification: HashKV crashes a member whose database is damaged.
         snapshot, hash_warning = _with_hash(endpoint, source.member, snapshot)

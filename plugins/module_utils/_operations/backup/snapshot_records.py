@@ -40,7 +40,7 @@ _FORMAT = StoredFormat(
 class Record(t.NamedTuple):
     """The stored metadata that identifies a snapshot or cannot be read from it.
 
-    An encrypted backup also has its `recipients`, `raft_index` and `key_count`. One that is the result of a
+    An encrypted backup also has its `recipients`, `raft_index`, `key_count` and `origin`. One that is the result of a
     point-in-time restore has `replay`.
     """
 
@@ -56,6 +56,8 @@ class Record(t.NamedTuple):
     raft_index: int | None = None
     key_count: int | None = None
     replay: ReplayOrigin | None = None
+    is_stale: bool | None = None
+    origin: str | None = None
 
     def apply_to(self, snapshot: Snapshot) -> Snapshot:
         """Returns the snapshot with this record's metadata, or unchanged if their checksums differ."""
@@ -67,6 +69,7 @@ class Record(t.NamedTuple):
             member=self.member,
             taken_at=self.taken_at,
             members=self.members,
+            is_stale=self.is_stale,
         )
 
 
@@ -161,6 +164,8 @@ def _parse_record(fields: Fields) -> Record:
         raft_index=_optional_field(fields, "raft_index", int),
         key_count=_optional_field(fields, "key_count", int),
         replay=parse_replay(_optional_field(fields, "replay", dict)),
+        is_stale=_optional_field(fields, "is_stale", bool),
+        origin=_optional_field(fields, "origin", str),
     )
     if record.taken_at is not None:
         parse_time(record.taken_at)  # Raises ValueError if retention could not use it.

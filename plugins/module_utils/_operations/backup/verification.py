@@ -12,6 +12,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..._core.backup import snapshot_refusals
+from ..._core.backup.names import parse_backup_name, time_in_name
 from ..._core.backup.snapshots import Snapshot
 from ..._formats.bbolt.database import InvalidDatabase, Meta, newest_meta
 from ..._formats.bbolt.database_content import read_content
@@ -21,7 +22,7 @@ from ..._formats.bbolt.key_count import KeyCounter
 from ..cluster.exceptions import Refused
 from ..data.offline import to_members
 from ..host.digest import file_digest
-from .snapshot_records import read_record
+from .snapshot_records import read_record, time_text
 
 # etcd appends the SHA-256 of the database, whose size is a multiple of this (server/etcdserver/api/v3rpc/maintenance.go
 # Snapshot, etcdutl/snapshot/v3_snapshot.go hasChecksum).
@@ -120,11 +121,18 @@ def _describe(path: str, descriptor: int) -> Snapshot:
 
 
 def _with_record(snapshot: Snapshot) -> Snapshot:
-    """Returns the snapshot with the metadata from the record next to it, if that record matches."""
+    """Returns the snapshot with the metadata from the record next to it if that matches, or else from its name."""
     record = read_record(snapshot.path)
-    if not record:
+    return with_name(record.apply_to(snapshot) if record else snapshot, snapshot.path)
+
+
+def with_name(snapshot: Snapshot, path: str) -> Snapshot:
+    """Returns a snapshot that has no record with the metadata in the file name of `path`, if that fits its content."""
+    name = parse_backup_name(os.path.basename(path))
+    if snapshot.taken_at or not (name and name.revision in (0, snapshot.revision) and time_in_name(name.time)):
         return snapshot
-    return record.apply_to(snapshot)
+    taken_at = time_text(time_in_name(name.time))
+    return snapshot._replace(cluster_id=name.cluster_id or None, taken_at=taken_at, is_stale=name.is_stale)
 
 
 def path_error(path: str, error: OSError) -> Refused:

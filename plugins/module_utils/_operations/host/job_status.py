@@ -16,7 +16,7 @@ from ..._core.service.jobs import TIMER_STAMP
 from ..cluster.exceptions import Refused
 from ..data.database_file import raft_index_of
 from ..discovery.host_files import read_text
-from .programs import Runner
+from .programs import Runner, run_program
 from .service import find_service
 from .stored_format import Fields, StoredFormat, field, warning_text
 
@@ -87,6 +87,15 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIM
         "working": has_result and not has_error,
         **last_run,
     }
+
+
+def has_archive_stopped(cluster_id: str, timer: str, directory: str) -> bool:
+    """Returns whether a host's WAL archive, which has worked for this cluster, is behind or has a stopped timer."""
+    last_run = _last_run_or_error(directory)
+    if last_run.get("cluster_id") != cluster_id:
+        return False
+    service = find_service(run_program, timer)
+    return is_behind(last_run, time.time()) or (service.is_known and service.state != "active")
 
 
 def controller_backups(directory: str, newest: Fields | None = None) -> list[HostBackups]:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import subprocess
 import typing as t
 
 # Runs a command and returns its exit code, stdout and stderr.
@@ -13,11 +14,21 @@ Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
 
 # sudo's secure_path omits /usr/local on RHEL, and a user's PATH omits sbin on Debian.
 _DIRECTORIES = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin", "/opt/bin", "/snap/bin")
+_TIMEOUT_SECONDS = 60
 
 
 def search_path() -> str:
     """Returns PATH, followed by the usual program directories that it lacks."""
     return os.pathsep.join(dict.fromkeys(filter(None, (*os.get_exec_path(), *_DIRECTORIES))))
+
+
+def run_program(command: list[str]) -> tuple[int, str, str]:
+    """Runs a short command outside a module, as a Runner."""
+    try:
+        done = subprocess.run(command, capture_output=True, errors="replace", timeout=_TIMEOUT_SECONDS, check=False)
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return 1, "", str(error)
+    return done.returncode, done.stdout, done.stderr
 
 
 def binary_version(run: Runner, binary: str) -> str:

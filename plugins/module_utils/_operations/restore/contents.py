@@ -24,6 +24,9 @@ class Contents(t.TypedDict):
 
     modified: str
     raft_index: int
+    term: int
+    auth_revision: int
+    origin: str
     database_size: int
     key_count: int | None
     root_hash: str | None
@@ -37,6 +40,9 @@ def read_contents(file: str, unpacked: str, key_count: int | None) -> Contents:
     return {
         "modified": time_text(os.path.getmtime(file)),
         "raft_index": database.consistent_index or 0,
+        "term": database.known_term,
+        "auth_revision": database.auth_revision or 0,
+        "origin": database.origin,
         "database_size": database.size,
         "key_count": key_count,
         "root_hash": None if root_hash is None else root_hash.hex(),

@@ -216,6 +216,7 @@ def _convert_to_snapshot(database: str, source: _Source) -> Snapshot:
             # The copy itself lists only the local member.
             members=directory.newest_members,
             taken_at=time_text(time.time()),
+            is_stale=True,
         )
 
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import os
 import shutil
-import subprocess
 import sys
 import time
 import typing as t
@@ -28,12 +27,11 @@ from ..backup.backups import staged_replacement
 from ..backup.snapshot_records import read_record, write_record
 from ..backup.staging import copy_privately
 from ..cluster.exceptions import Refused
-from ..host.programs import binary_version, search_path
+from ..host.programs import binary_version, run_program, search_path
 from .point_in_time import Request, replay_backup
 from .rehearsal import rehearse
 from .replay_source import Archived, Source
 
-_VERSION_SECONDS = 60
 
 
 class Binary(t.NamedTuple):
@@ -56,18 +54,10 @@ def find_binary(program: str) -> Binary:
     path = shutil.which(program, path=search_path())
     if path is None:
         raise Refused(drill.unusable_binary(program, "it does not exist, or is not executable"))
-    version = binary_version(_run, path)
+    version = binary_version(run_program, path)
     if not version:
         raise Refused(drill.unusable_binary(program, "it prints no etcd version"))
     return Binary(os.path.abspath(path), version)
-
-
-def _run(command: list[str]) -> tuple[int, str, str]:
-    try:
-        done = subprocess.run(command, capture_output=True, errors="replace", timeout=_VERSION_SECONDS, check=False)
-    except (OSError, subprocess.TimeoutExpired) as error:
-        return 1, "", str(error)
-    return done.returncode, done.stdout, done.stderr
 
 
 def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Sequence[str]) -> Drilled:

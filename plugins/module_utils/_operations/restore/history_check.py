@@ -26,12 +26,16 @@ class _DatabaseChanged(Exception):
 
 
 class Ending(t.NamedTuple):
-    """The end of a snapshot's history: the index and term of its last Raft entry, its revision and its last puts."""
+    """The end of a snapshot's history: the index and term of its last Raft entry, its revision and its last puts.
+
+    `origin` is the record of the restore that has created its cluster, if any.
+    """
 
     raft_index: int
     term: int
     revision: int
     puts: list[StoredPut]
+    origin: str = ""
 
     @property
     def fingerprint(self) -> str:
@@ -50,7 +54,7 @@ def read_ending(snapshot: str) -> Ending:
             StoredPut(fields.get("key", b""), fields.get("value", b""), revision - fields.get("mod_revision", 0))
             for fields in newest_puts(read_at, _SAMPLED_PUTS)
         ]
-    return Ending(content.consistent_index or 0, content.term or 0, revision, puts)
+    return Ending(content.consistent_index or 0, content.term or 0, revision, puts, content.origin)
 
 
 def log_difference(ending: Ending, paths: Paths) -> str:

@@ -33,6 +33,8 @@ def backup_config(run: Run) -> Data:
         connection.update(client_cert=f"{pki}/client.crt", client_key="-")
     elif run.desired["manages_tls"]:
         connection.update(client_cert=f"{pki}/server.crt", client_key=f"{pki}/server.key")
+    archive = run.desired["jobs"][ARCHIVE]
+    archive_status = {"timer": f"{archive['unit']}.timer", "directory": archive["directory"]}
     return {
         "keep": options["backup_keep"],
         "keep_days": options["backup_keep_days"],
@@ -43,6 +45,9 @@ def backup_config(run: Run) -> Data:
         "offsite_command": options["backup_host_offsite_command"],
         "offsite_timeout": options["backup_offsite_timeout"],
         "recipients": options["backup_recipients"],
+        "data_dir": options["data_dir"],
+        "wal_dir": run.desired["custom_wal_dir"],
+        "archive": archive_status if archive["calendar"] else None,
     }
 
 
