@@ -66,6 +66,15 @@ options:
       - Without a readable WAL, C(cluster_id) and C(member) in RV(snapshot) can be V(null).
     type: bool
     default: false
+  accept:
+    description:
+      - The refusal codes to override. With V(later_writes_exist), the snapshot may end before the revision that the
+        member's unusable database had reached.
+    type: list
+    elements: str
+    choices: [later_writes_exist]
+    default: []
+    version_added: 1.0.0
   rehearse_with:
     description:
       - Path of an etcd binary. A new snapshot is only saved after a temporary etcd has started from it and served a
@@ -155,6 +164,7 @@ def main() -> None:
             "dest": {"type": "path", "required": True},
             "force": {"type": "bool", "default": False},
             "database_only": {"type": "bool", "default": False},
+            "accept": {"type": "list", "elements": "str", "choices": ["later_writes_exist"], "default": []},
             "rehearse_with": {"type": "path", "context": {"form": "command"}},
             "wait_timeout": {"type": "float", "default": 600.0},
         },

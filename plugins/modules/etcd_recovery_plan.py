@@ -82,6 +82,19 @@ options:
       - Has no effect if the whole WAL can be replayed.
     type: bool
     default: false
+  known_states:
+    description:
+      - The states of the cluster that backups, increments and databases show. If one has a write that the best host
+        lacks, the recovery is refused with V(later_writes_exist).
+    type: list
+    elements: dict
+    default: []
+    version_added: 1.0.0
+  cluster_name:
+    description:
+      - The name of the cluster, with which the advice confirms a restore.
+    type: str
+    version_added: 1.0.0
 seealso:
   - module: quorum.etcd.etcd_data_dir_info
   - module: quorum.etcd.etcd_data_dir_snapshot
@@ -148,6 +161,8 @@ def main() -> None:
             "unreachable": {"type": "list", "elements": "str", "default": []},
             "survivor": {"type": "str"},
             "database_only": {"type": "bool", "default": False},
+            "known_states": {"type": "list", "elements": "dict", "default": []},
+            "cluster_name": {"type": "str"},
             **ACCEPT,
             **CONNECTION,
         },

@@ -40,6 +40,12 @@ options:
     description: Whether RV(logs) includes the WALs that restores have set aside.
     type: bool
     default: false
+  backup_dirs:
+    description: The directories whose backups and increments RV(states) describes.
+    type: list
+    elements: path
+    default: []
+    version_added: 1.0.0
   restores:
     description: The C(records_dir), C(backup_dir) and C(revision_file) from which RV(earlier) is read.
     type: dict
@@ -135,7 +141,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 archive:
-  description: The entries and the period that the increments cover, and any gap.
+  description: The entries and the period that the increments cover, and any gap. V(null) without increments.
   type: dict
   returned: when O(state=collected)
 contents:
@@ -164,6 +170,11 @@ history:
   returned: when O(state=searched)
 logs:
   description: The IDs, the last entry and the commit index of each WAL, and the state of its database.
+  type: list
+  elements: dict
+  returned: when O(state=described)
+states:
+  description: The cluster and the log position of the member's database, and of the furthest files in O(backup_dirs).
   type: list
   elements: dict
   returned: when O(state=described)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import shlex
+import time
 import typing as t
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
@@ -104,6 +105,9 @@ def _drill(action: Action, options: Result, work: str, check_mode: bool) -> Resu
     show(_report(selected, drilled, options["until"]))
     result = {**_WITHOUT_CLUSTER, "drill": drilled.data, "rehearsed": True, "snapshot": None, "changed": False}
     too_old = drill.check_age(drilled.data, options["max_age"])
+    # A task that only asks for a snapshot may be part of a recovery.
+    if options["until"] == END and (options["max_age"] or not output):
+        too_old = too_old or drill.check_archive(selected.series, options["max_age"], time.time())
     if too_old:
         return {**result, "failed": True, **failure_result(Refused(too_old))}
     if output and not check_mode:

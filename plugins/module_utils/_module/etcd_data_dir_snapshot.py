@@ -19,7 +19,9 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     path = os.path.abspath(params["dest"])
     exists = os.path.lexists(path)
     needs_snapshot = params["force"] or not exists
-    member = StoppedMember(params["data_dir"], params["wal_dir"] or "", params["program"], params["database_only"])
+    member = StoppedMember(
+        params["data_dir"], params["wal_dir"] or "", params["program"], params["database_only"], params["accept"]
+    )
     if needs_snapshot:
         snapshot, warnings = save_stopped_member(
             member, path, params["wait_timeout"], check_mode, params["rehearse_with"]

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
+from .._core.backup.later_writes import KnownState
 from .._core.backup.recovery import NOTHING, Consent, SurvivingData
 from .._core.state.data_directory import DataDirectory, Replay
 from .._core.state.model import Member
@@ -36,9 +37,11 @@ def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
     connection = connection_of(params)
     # Includes the members on unreachable hosts, which may still be running.
     recorded_urls = _recorded_client_urls([host.directory for host in hosts])
-    consent = Consent(params["survivor"] or "", frozenset(params["accept"]), params["database_only"])
+    accept = frozenset(params["accept"])
+    consent = Consent(params["survivor"] or "", accept, params["database_only"], params["cluster_name"] or "")
+    known = [KnownState(**fields) for fields in params["known_states"]]
     with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *recorded_urls))) as pool:
-        recovery, text = observe_and_plan_recovery(pool, hosts, params["unreachable"], consent)
+        recovery, text = observe_and_plan_recovery(pool, hosts, params["unreachable"], consent, known=known)
     survivor = recovery.survivor
     return {
         "changed": recovery.action != NOTHING,

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import tempfile
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
@@ -36,6 +37,7 @@ def main() -> None:
             "data_dir": {"type": "path", "required": True},
             "wal_dir": {"type": "path"},
             "with_earlier": {"type": "bool", "default": False},
+            "backup_dirs": {"type": "list", "elements": "path", "default": []},
             "restores": {"type": "dict"},
             "suffix": {"type": "str", "default": ""},
             "uses_wal": {"type": "bool", "default": True},
@@ -74,7 +76,7 @@ def _run_operation(module: AnsibleModule) -> Result:
     wal_dir = params["wal_dir"] or ""
     try:
         if params["state"] == "described":
-            return {"logs": describe_logs(data_dir, wal_dir, params["with_earlier"]), **_describe_restores(params)}
+            return {**_describe_sources(params), **_describe_restores(params)}
         if params["staging_size"]:
             make_room(params["staging"], params["staging_size"])
             return {}
@@ -95,6 +97,15 @@ def _run_operation(module: AnsibleModule) -> Result:
         raise path_error(data_dir, error) from error
 
 
+def _describe_sources(params: t.Mapping[str, t.Any]) -> Result:
+    """Describes the host's files, and then its WALs. In that order, no file is ahead of a running member's WAL."""
+    from .._operations.archive.known_states import states_on_host
+
+    states = states_on_host(params["data_dir"], params["backup_dirs"])
+    logs = describe_logs(params["data_dir"], params["wal_dir"] or "", params["with_earlier"])
+    return {"logs": logs, "states": [state._asdict() for state in states]}
+
+
 def _describe_restores(params: t.Mapping[str, t.Any]) -> Result:
     if not params["restores"]:
         return {}
@@ -103,14 +114,25 @@ def _describe_restores(params: t.Mapping[str, t.Any]) -> Result:
 
 
 def _collect_increments(request: t.Mapping[str, t.Any], staging: str) -> Result:
-    """Verifies the archived WAL increments beside a backup, and bundles them in the file `staging`."""
-    from .._core.archive.selection import Wanted
-    from .._operations.archive import collect
+    """Verifies the archived WAL increments around a backup, and bundles them in the file `staging`.
+
+    `archive` is None if the backup's cluster has none.
+    """
+    from .._core.archive.listing import Location
+    from .._core.backup.snapshots import Snapshot
+    from .._operations.archive.bucket import Bucket
+    from .._operations.backup.encrypted import NO_IDENTITY
+    from .._operations.backup.snapshot_records import parse_members
 
     remove_abandoned(staging)
-    parsed = collect.Request(**request)._replace(wanted=Wanted(**request["wanted"]))
-    archive, warnings = collect.collect(parsed, staging, identity=None)
-    return {"archive": archive, "warnings": warnings}
+    fields = request["snapshot"]
+    snapshot = Snapshot(**{**fields, "members": parse_members(fields["members"])})
+    with tempfile.TemporaryDirectory(dir=os.path.dirname(staging)) as work:
+        bucket = Bucket(Location(os.path.dirname(snapshot.path)), NO_IDENTITY, work, backup=snapshot.path)
+        selected = bucket.continue_backup(snapshot.path, snapshot, request["until"], request["stops_at_target"])
+        if selected:
+            os.replace(selected.bundle, staging)
+    return {"archive": selected and selected.archive, "warnings": bucket.warnings}
 
 
 def _replay_onto_backup(module: AnsibleModule, source: Source) -> Result:

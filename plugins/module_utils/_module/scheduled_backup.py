@@ -11,14 +11,19 @@ import typing as t
 
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.names import HOST, taker_name
-from .._core.state.model import hex_id
-from .._operations.data.data_dir import inspect_data_dir
-from .._operations.host.job_status import has_archive_stopped
 from .._core.backup.snapshots import Retention, Snapshot
+from .._core.state.model import hex_id
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .._operations.archive.directory import ENCRYPTED, lock_directory, remove_orphans
 from .._operations.archive.passwords import remove_with_passwords
-from .._operations.backup.backups import location_digest, name_backup, rehearsal_status, remove_outdated, staging_path, store_snapshot
+from .._operations.backup.backups import (
+    location_digest,
+    name_backup,
+    rehearsal_status,
+    remove_outdated,
+    staging_path,
+    store_snapshot,
+)
 from .._operations.backup.encrypted import store_encrypted
 from .._operations.backup.offsite import copy_offsite, keeps_copies
 from .._operations.backup.snapshot import take_snapshot
@@ -26,6 +31,8 @@ from .._operations.backup.snapshot_records import snapshot_data
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe
+from .._operations.data.data_dir import inspect_data_dir
+from .._operations.host.job_status import has_archive_stopped
 from .._operations.restore.rehearsal import rehearse
 from .job import Job, error_text, job_connection
 

@@ -32,7 +32,7 @@ from .._action import Result
 from .._observation import all_backups
 from .._scope import CONTROLLER, QUERY_HOST, reads
 from .._step import Call, End, Step, without_failure
-from . import copies, lease, recover
+from . import copies, later_writes, lease, recover
 from .hosts import brief_inspection_options, inspect_with_evidence
 
 # The steps that start, await or query members.
@@ -66,7 +66,9 @@ def _planners(step: Step) -> offers.Planners:
         return step.probe(Call(module, {**connection(run, host), **args}, required=False, host=host))
 
     def read_data(host: str) -> Result:
-        return step.probe(recover.read_data_dir_call(run.of(host))._replace(required=False, host=host))
+        calls = later_writes.describe_call(run.of(host)), recover.read_data_dir_call(run.of(host))
+        described, data = (step.probe(call._replace(required=False, host=host)) for call in calls)
+        return {**data, "states": later_writes.states_in(run.of(host), described) if "states" in described else []}
 
     return offers.Planners(ask, read_data)
 

@@ -8,105 +8,67 @@ Writes only temporary files.
 
 from __future__ import annotations
 
-import os
-
-from ...module_utils._core.archive.neighbors import further_refusal, with_other_directories
-from ...module_utils._core.backup.point_in_time import Choice
+from ...module_utils._core.archive.target import fork_refusal
+from ...module_utils._core.backup.later_writes import INCREMENT, latest_source, source_step
+from ...module_utils._core.backup.point_in_time import END, Choice
 from ...module_utils._core.records.snapshots import Bundle, HostFile
+from ...module_utils._core.refusals.advice import in_order
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role.data import replay, restore_source
-from ...module_utils._operations.archive.bucket import further_than
-from ...module_utils._operations.archive.collect import Request, collect
-from ...module_utils._operations.backup.verification import path_error
-from ...module_utils._operations.host.stored_format import warning_text
-from .. import _plaintext
+from ...module_utils._core.role.data import later_states, replay
 from .._action import Result
-from .._progress import progress
 from .._step import Call, Step
-from . import snapshot_files
+from . import later_writes, snapshot_files
 from .change import data_paths
 
 
 def collect_bundle(step: Step) -> Bundle | None:
-    """Verifies and bundles the archived WAL increments on the machine that has the backup.
-
-    Returns None if there are none, or if they cannot be read there.
-    """
-    run = step.run
-    if not run.source.get("has_increments"):
+    """Returns the verified increments that continue the backup, in one file on its machine, or None without any."""
+    selection = step.run.source.get("selection")
+    bundle = selection["bundle"] if selection else _collect_on_host(step)
+    if bundle is None:
         return None
-    if run.source["host"] and not snapshot_files.path_on(run, run.source["host"]):
-        refusal = replay.needs_controller_refusal(run)
-        if run.options["restore_until"]:
-            step.refuse(refusal)
-        step.warn(warning_text(refusal))
-        return None
-    selection = run.source.get("selection")
-    if selection:
-        bundle = selection["bundle"]
-    else:
-        bundle = _collect_on_host(step) if run.source["host"] else _collect_on_controller(step)
     archive = bundle["archive"]
     if archive["gap"]:
         step.warn(f"The archive has a gap after entry {archive['last_index']}: {archive['gap']}.")
-    if archive["fork"]:
+    if archive["fork"] and step.run.options["restore_until"] != END:
         step.warn(f"The archive has forked: {archive['fork']}.")
     return bundle
 
 
 def choose_source(step: Step, bundle: Bundle | None) -> Choice | Refusal:
-    """Selects the last entry to replay and its sources. Refuses `end` if files near the backup have later writes."""
-    choice = replay.choose_source(step.run, bundle)
-    reach = replay.reach_of(step.run, choice, bundle)
-    if reach is None:
+    """Selects the last entry to replay and its sources. Refuses `end` if any other file shows later writes."""
+    run = step.run
+    choice = replay.choose_source(run, bundle)
+    if run.options["restore_until"] != END:
         return choice
-    try:
-        with _plaintext.temporary_directory() as work, progress(lambda: "Looking for later increments"):
-            further = further_than(reach, step.identity(), work)
-    except OSError as error:
-        raise path_error(reach.path, error) from error
-    if further is None:
-        return choice
+    archive = bundle["archive"] if bundle else None
     if isinstance(choice, Refusal):
-        return with_other_directories(choice, further, reach)
-    refusal = further_refusal(further, reach)
-    if not refusal.is_accepted(step.run.options["accept"]):
-        step.show(restore_source.further_text(step.run, further.location))
-        step.refuse(refusal)
-    step.warn(f"Accepted {refusal.code}: {refusal.message}.")
+        later = later_states.lacking_states(run, later_states.end_state(run, archive, None))
+        source = latest_source(later, later_states.stored_states(run))
+        if source.get("restore_until") != END or source["restore_from"] == run.options["restore_from"]:
+            return choice
+        return choice._replace(next_step=in_order(source_step(source), choice.next_step))
+    later_writes.require_accepted(step, fork_refusal(archive, run.options["accept"]))
+    later_writes.require_complete(step, later_states.end_state(run, archive, choice))
     return choice
 
 
-def _collection_request(step: Step, snapshot: str) -> Request:
-    """Returns the request for the archived WAL entries after a backup. `snapshot` is the backup's unencrypted file."""
+def _collect_on_host(step: Step) -> Bundle | None:
+    """Verifies any increments around a host's plain backup, and combines them in a temporary file there."""
     run = step.run
-    return Request(
-        snapshot=snapshot,
-        directory=os.path.dirname(run.snapshot["snapshot"]["path"]),
-        wanted=replay.wanted_backup(run),
-        until=run.options["restore_until"],
-        stops_at_target=replay.stops_at_target(run),
-    )
-
-
-def _collect_on_controller(step: Step) -> Bundle:
-    """Verifies the archived WAL entries on the controller, and combines them in a temporary file there."""
-    with snapshot_files.on_controller(step) as snapshot, progress(lambda: "Verifying the increments"):
-        file = snapshot_files.new_file()
-        archive, warnings = collect(_collection_request(step, snapshot), file, step.identity())
-    for warning in warnings:
-        step.warn(warning)
-    return {"archive": archive, "file": file, "copies": []}
-
-
-def _collect_on_host(step: Step) -> Bundle:
-    """Verifies the archived WAL entries on the host of the backup, and combines them in a temporary file there."""
-    host = step.run.source["host"]
-    request = _collection_request(step, snapshot_files.path_on(step.run, host))
-    result = _stage_on_host(
-        step, host, state="collected", request={**request._asdict(), "wanted": request.wanted._asdict()}
-    )
-    return {"archive": result["archive"], "file": "", "copies": [snapshot_files.track_staged_file(step, host, result)]}
+    host = run.source["host"]
+    has_increments = any(state.kind == INCREMENT and state.host == host for state in later_states.stored_states(run))
+    if not (has_increments and snapshot_files.path_on(run, host)):
+        return None
+    names = ("path", "size", "sha256", "cluster_id", "taken_at", "members")
+    request = {
+        "snapshot": {name: dict(run.snapshot["snapshot"])[name] for name in names},
+        "until": run.options["restore_until"],
+        "stops_at_target": replay.stops_at_target(run),
+    }
+    result = _stage_on_host(step, host, state="collected", request=request)
+    copy = snapshot_files.track_staged_file(step, host, result)
+    return result["archive"] and {"archive": result["archive"], "file": "", "copies": [copy]}
 
 
 def provide_bundle(step: Step, bundle: Bundle | None, host: str) -> Result | None:

@@ -13,7 +13,7 @@ from ...module_utils._core.records.steps import Planned
 from ...module_utils._core.refusals.refusal import WOULD_REPLACE_DATA, Refusal
 from ...module_utils._core.role.clients.clients import client_accounts, unreachable_clients
 from ...module_utils._core.role.clients.root_password import limited_password_change_refusal
-from ...module_utils._core.role.data import disposal, former_hosts, quota, restoration, revision
+from ...module_utils._core.role.data import disposal, former_hosts, later_states, quota, restoration, revision
 from ...module_utils._core.role.protection.encryption import backs_up_before_moves
 from ...module_utils._core.role.report import differences
 from ...module_utils._core.role.run import conditions
@@ -73,7 +73,7 @@ def _plan_data_losses(step: Step, run: Run) -> Result:
     text = disposal.plan_text(planned) + former_hosts.plan_text(run)
     if restores:
         planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))
-        planned["revisions"] += revision.in_directory(run)
+        planned["revisions"] += later_states.known_revisions(run)
         text += revision.plan_text(planned, initial_revision(run, planned)) + restoration.access_text(run)
         text += restore_plan.compare_with_snapshot(step, {host: planned["found"][host] for host in planned["fates"]})
     step.extend_plan(text)

@@ -10,7 +10,7 @@ import typing as t
 from ...module_utils._core.backup.recovery import START
 from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, QUORUM_ALIVE, Refusal
-from ...module_utils._core.role.data import disposal, restoration
+from ...module_utils._core.role.data import disposal, later_states, restoration
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import conditions, host_prerequisites
 from ...module_utils._core.role.run.requests import recovery_hosts
@@ -55,6 +55,9 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
         "survivor": options["recover_from"] or None,
         "database_only": options["recover_database_only"],
         "accept": options["accept"],
+        "cluster_name": options["name"],
+        # Once the members are stopped, a refusal would only prolong the outage.
+        "known_states": [] if after_stop else [state._asdict() for state in later_states.stored_states(run)],
     }
     result = step.call(step.etcd("etcd_recovery_plan", **args))
     recovers = result["action"] == "recover"
@@ -96,8 +99,8 @@ def resume_recovery(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def end_recovery(step: Step) -> Result:
-    """Deletes the file that marks the recovery as unfinished on this host."""
-    step.when(step.run.maybe_plan and not step.run.check_mode, "the run has finished a recovery")
+    """Deletes the file that marks the recovery or restore as unfinished on this host."""
+    step.when(step.run.maybe_plan and not step.run.check_mode, "the run has finished a recovery or restore")
     step.remove(recovery_marker(step.run))
     return {}
 
@@ -124,6 +127,7 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
     args = {"dest": directory, "database_only": run.recovery["database_only"], **data_paths(survivor)}
     # The run needs the plain file, and its plan has verified the recipients.
     args["recipients"] = []
+    args["accept"] = run.options["accept"]
     rehearsal_binary = binary if is_trial else None
     result = step.call(step.etcd("etcd_backup", **args, program=binary, rehearse_with=rehearsal_binary))
     file = result["snapshot"]["path"]

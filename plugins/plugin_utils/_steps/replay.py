@@ -5,46 +5,54 @@
 
 from __future__ import annotations
 
-from ...module_utils._core.backup.point_in_time import Choice
+import os
+
+from ...module_utils._core.backup.point_in_time import END, Choice
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role.data import deletions, earlier_restores, replay, revision
+from ...module_utils._core.role.data import deletions, earlier_restores, later_states, replay, restoration, revision
 from ...module_utils._core.role.run.state import Run
+from ...module_utils._core.state.hosts import STAGED
 from ...module_utils._formats.raft.bootstrap_files import BUMP
 from ...module_utils._operations.archive.bundle import archived_writes
 from ...module_utils._operations.restore.logged_password import match_after_writes
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads
 from .._step import Call, End, Step
-from . import increments, plan, restore_source, snapshot_files, wal
-from .change import data_paths
+from . import increments, later_writes, plan, restore_source, snapshot_files, wal
 
 
 @reads(EACH_HOST)
 def read_logs(step: Step) -> Result:
-    """Returns descriptions of this host's WALs, and for a point-in-time restore its records of earlier restores."""
+    """Describes this host's WALs, database and backups, and for a whole restore its records of earlier restores."""
     run = step.run
     step.when(run.maybe_observed, "the host is reachable")
-    replays = bool(run.options["restore_until"])
-    args = {**data_paths(run), "with_earlier": replays}
-    if replays and not run.operation.copies_keys:
+    is_staged = run.observed["host"]["data_dir"]["state"] == STAGED
+    args: Result = {"with_earlier": bool(run.options.get("restore_until")) or is_staged}
+    if run.operation.restores_file:
         args["restores"] = {
             "records_dir": earlier_restores.records_dir(run),
             "backup_dir": run.options["backup_host_dir"],
             "revision_file": revision.host_file(run),
         }
-    result = step.call(Call("member_replay", args))
-    return {"logs": result["logs"], "earlier": result.get("earlier", earlier_restores.NONE)}
+    has_backup = not run.operation.uses_survivor and run.source["host"] == run.host
+    directories = [os.path.dirname(run.snapshot["snapshot"]["path"])] if has_backup else []
+    result = step.call(later_writes.describe_call(run, *directories, **args))
+    states = later_writes.states_in(run, result)
+    return {"logs": result["logs"], "states": states, "earlier": result.get("earlier", earlier_restores.NONE)}
 
 
 @reads(QUERY_HOST)
 def apply(step: Step) -> Result:
     """Replays the writes after the backup up to etcd_cluster_restore_until, and returns the snapshot to restore.
 
-    Without that target, returns the backup, with notes for the plan on what a replay could keep.
+    Without that target, returns the backup, in check mode with notes for the plan on what a replay could keep.
     """
     run = step.run
     backup = dict(run.snapshot)
+    if not run.options["restore_until"]:
+        _check_backup(step)
+        step.when(run.check_mode, "the plan is to list the later writes", keep=backup)
     earlier_result = _result_of_earlier_restore(step)
     if earlier_result:
         return earlier_result
@@ -64,12 +72,35 @@ def apply(step: Step) -> Result:
         if run.options["restore_until"]:
             raise End(searched.result)
         return {**backup, "notes": replay.unavailable_text(searched.cause)}
-    used_wal, later_writes = searched
-    listing = deletions.deletions_text(run, later_writes)
+    used_wal, found = searched
+    listing = deletions.deletions_text(run, found)
     if run.options["restore_until"] and replay.has_binary(run, choice):
         return _replay_wal(step, choice, listing)
     notes = replay.plan_text(run, choice, used_wal, verification="") + listing
     return {**backup, "notes": notes, "root_login": _expected_root_login(step, choice)}
+
+
+def _check_backup(step: Step) -> None:
+    """Refuses to restore a backup as it is if that loses writes, or would do nothing for a changed cluster."""
+    run = step.run
+    cluster_id = plan.restored_cluster_id(run)
+    if earlier_restores.is_finished(run, cluster_id):
+        _check_finished(step, cluster_id)
+    elif not earlier_restores.is_begun(run, cluster_id):
+        later_writes.require_complete(step, later_states.backup_state(run))
+
+
+def _check_finished(step: Step, cluster_id: str) -> None:
+    """Refuses to report an earlier run's restore as done if its cluster has changed, or later writes have appeared."""
+    run = step.run
+    if restoration.is_interrupted(run):
+        return
+    databases = later_states.databases_of(run, cluster_id)
+    step.require(earlier_restores.check_unchanged(run, cluster_id, databases))
+    # The origin says how far the files reached at that time.
+    if run.options["restore_until"] in ("", END) and any(database.origin.cluster_id for database in databases):
+        again = earlier_restores.again_variables(run, cluster_id)
+        later_writes.require_complete(step, later_states.backup_state(run), again)
 
 
 def _expected_root_login(step: Step, choice: Choice) -> str:
@@ -96,7 +127,7 @@ def _result_of_earlier_restore(step: Step) -> Result | None:
         }
         cluster_id = plan.restored_cluster_id(run.updated(snapshot=without_file))
         if earlier_restores.is_finished(run, cluster_id):
-            step.require(earlier_restores.check_same_end(run, cluster_id))
+            _check_finished(step, cluster_id)
             return without_file
         if earlier_restores.is_begun(run, cluster_id):
             return _find_replayed_snapshot(step, sha256, cluster_id)

@@ -142,9 +142,8 @@ def record_revision(step: Step) -> Result:
     files = [
         {"path": revision.host_file(run), "content": text},
         record_file(records_dir, earlier_restores.new_record(run)),
+        {"path": recovery_marker(run), "content": f"quorum.etcd.{run.operation.playbook} has not finished.\n"},
     ]
-    if run.operation.uses_survivor:
-        files.append({"path": recovery_marker(run), "content": "quorum.etcd.recover has not finished.\n"})
     step.call(Call("etcd_host_files", {"directories": [{"path": STATE_DIR}, {"path": records_dir}], "files": files}))
     path = revision.controller_file(run)
     try:

@@ -29,9 +29,10 @@ def list_deletions(step: Step) -> Result:
     """Shows and returns the deletions that the WAL records after the backup, and those in the backup's history."""
     run = step.run
     selection = run.source.get("selection")
+    reason = selection["reason"] if selection else ""
     for name in ("restore_until", "restore_revision"):
         # A directory needs a target, which selects its backup.
-        if run.options.get(name) and not selection:
+        if run.options.get(name) and not reason:
             step.warn(f"etcd_cluster_{name} restores nothing without etcd_cluster_restore_keys.")
     later_writes = _search_later_writes(step, replay.choose_source(run, increments.collect_bundle(step)))
     history = key_history.search(step)
@@ -42,8 +43,8 @@ def list_deletions(step: Step) -> Result:
             raise End(later_writes.result)
         step.warn(f"The deletions since the backup cannot be listed: {later_writes.cause}.")
     else:
-        if selection:
-            step.show("\n".join(wrap(selection["reason"])))
+        if reason:
+            step.show("\n".join(wrap(reason)))
         step.show(deletions.deletions_text(run, later_writes))
         result.update(deletions=later_writes["deletions"], hidden=later_writes["hidden"])
     step.show(history_text(run, source_file(run), history))

@@ -11,20 +11,22 @@ import typing as t
 from pathlib import Path
 
 from ...module_utils._core.archive.listing import Location
+from ...module_utils._core.backup.later_writes import KnownState
+from ...module_utils._core.backup.snapshots import Snapshot
 from ...module_utils._core.output.report import refusal_result
 from ...module_utils._core.records.snapshots import FoundFile, HostFile, Listing, SelectionData
 from ...module_utils._core.role.data import key_history, replay, restore_source
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._operations.archive.bucket import Bucket, Selected
 from ...module_utils._operations.archive.bucket_files import parse_location
-from ...module_utils._operations.archive.directory import has_increments
 from ...module_utils._operations.backup.age import is_encrypted
 from ...module_utils._operations.backup.catalog import build_listing, is_replayed
 from ...module_utils._operations.backup.encrypted import decrypt_into
 from ...module_utils._operations.backup.snapshot_input import open_snapshot, refusals_naming
 from ...module_utils._operations.backup.snapshot_records import SUFFIX, record_warnings, snapshot_data
-from ...module_utils._operations.backup.verification import path_error, read_snapshot
+from ...module_utils._operations.backup.verification import path_error, read_snapshot, with_name
 from ...module_utils._operations.cluster.exceptions import Refused
+from ...module_utils._operations.data.known_state import named_state
 from ...module_utils._operations.restore.contents import read_contents
 from .. import _plaintext
 from .._action import Result
@@ -88,34 +90,21 @@ def verify(step: Step) -> Result:
         return _select_from(step, location)
     located = locate(step, step.run)
     path = os.path.abspath(step.run.options["restore_from"])
-    if located:
-        host, host_file = located
-        is_archived = host_file.get("has_increments")
-    else:
-        host = ""
-        is_archived = has_increments(path)
-    origin: Result = {
-        "host": host,
-        "is_encrypted": False,
-        "replay": None,
-        "has_increments": is_archived,
-        "selection": None,
-    }
-    if is_archived and not (step.run.options["restore_until"] or step.run.operation.copies_keys):
-        step.warn(restore_source.UNUSED_INCREMENTS)
+    origin: Result = {"host": located[0] if located else "", "is_encrypted": False, "replay": None, "selection": None}
     file = path
     try:
         if located:
+            host, host_file = located
             on_host: HostFile = {"host": host, "path": path, "is_temporary": False}
             description = describe_on_host(step, on_host, path)
             if description:
-                return {**description, **origin}
+                return {**origin, **description}
             file = _fetch_with_record(step, on_host, host_file)
         if is_encrypted(file):
             origin["is_encrypted"] = True
             with progress(lambda: f"Decrypting {path}"), refusals_naming(file, path):
                 file = decrypt_into(file, _plaintext.new_directory(), step.identity())
-        return {**_describe_on_controller(step, file, path), **origin}
+        return {**origin, **_describe_on_controller(step, file, path, is_local=not located)}
     except OSError as error:
         raise path_error(path, error) from error
 
@@ -130,13 +119,34 @@ def _select_from(step: Step, location: Location) -> Result:
         contents = restore_plan.describe_contents(step, snapshot, database, file)
     except OSError as error:
         raise path_error(location.directory, error) from error
-    selection: SelectionData = {
-        "bundle": {"archive": selected.archive, "file": selected.bundle, "copies": []},
-        "reason": selected.reason,
-        "last_revision": selected.last_revision,
-    }
-    origin = {"host": "", "is_encrypted": file != selected.path, "replay": None, "has_increments": True}
+    selection = _selection(selected, [*selected.states, *selected.family], location)
+    origin = {"host": "", "is_encrypted": file != selected.path, "replay": None}
     return {"snapshot": snapshot, **contents, **origin, "selection": selection}
+
+
+def _selection(selected: Selected | None, states: t.Iterable[KnownState], location: Location | None) -> SelectionData:
+    """Describes the files that belong to a backup. `location` is None if the user has named the backup itself."""
+    return {
+        "bundle": {"archive": selected.archive, "file": selected.bundle, "copies": []} if selected else None,
+        "reason": selected.reason if selected else "",
+        "is_directory": location is not None,
+        "label": location.label if location else "",
+        "states": [state._asdict() for state in states],
+    }
+
+
+def _search_around(step: Step, path: str, snapshot: Snapshot) -> SelectionData:
+    """Describes the files around the backup at `path`, and bundles its increments if the run reads them."""
+    run = step.run
+    until = run.options["restore_until"]
+    stops = replay.stops_at_target(run)
+    bucket = Bucket(Location(os.path.dirname(path)), step.identity(), _plaintext.new_directory(), backup=path)
+    selected = None
+    if until or not stops:
+        selected = bucket.continue_backup(path, snapshot, until, stops)
+        for warning in bucket.warnings:
+            step.warn(warning)
+    return _selection(selected, bucket.survey.states_around(named_state(path, snapshot)), None)
 
 
 def _search_directory(step: Step, location: Location) -> Selected:
@@ -166,16 +176,21 @@ def _fetch_with_record(step: Step, on_host: HostFile, original: FoundFile) -> st
     return file
 
 
-def _describe_on_controller(step: Step, file: str, path: str) -> Result:
-    """Verifies a snapshot file on the controller, and returns its description. Results and messages call it `path`."""
+def _describe_on_controller(step: Step, file: str, path: str, is_local: bool) -> Result:
+    """Verifies a snapshot file on the controller, and returns its description. Results and messages call it `path`.
+
+    `is_local` says that this is a path on the controller, and not on a host.
+    """
     read = functools.partial(read_snapshot, counts_keys=True)
     opened = open_snapshot(file, **snapshot_limits(step.run), read=read)
-    with progress(lambda: f"Verifying {path}"), refusals_naming(file, path), opened as plain:
-        for warning in record_warnings(plain):
+    with progress(lambda: f"Verifying {path}"), refusals_naming(file, path), opened as verified:
+        for warning in record_warnings(verified):
             step.warn(warning.replace(file, path))
+        plain = with_name(verified, path)
         snapshot = snapshot_data(plain._replace(path=path))
         database = read_contents(file, plain.path, plain.key_count)
-        return {"snapshot": snapshot, **restore_plan.describe_contents(step, snapshot, database, file)}
+        contents = restore_plan.describe_contents(step, snapshot, database, file)
+        return {"snapshot": snapshot, **contents, "selection": _search_around(step, path, plain) if is_local else None}
 
 
 def describe_on_host(step: Step, file: HostFile, path: str, required: bool = True) -> Result:

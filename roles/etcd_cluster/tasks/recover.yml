@@ -44,6 +44,10 @@
     - name: Preflight
       ansible.builtin.import_tasks: phases/preflight.yml
 
+    - name: Read the WAL and list the backups
+      quorum.etcd.role_step: {name: replay.read_logs}
+      register: etcd_cluster__logs
+
     - name: Read the data directory
       quorum.etcd.role_step: {name: recover.read_data_dir}
       register: etcd_cluster__data_dir

@@ -29,7 +29,9 @@ def choose_cluster(
 
     `strays` are the states in unfinished and unreadable files, which may be all that is left of another cluster.
     """
-    listed = {name for cluster in clusters for history in cluster for name in (history.cluster_id, *history.origin.replaces)}
+    listed = {
+        name for cluster in clusters for history in cluster for name in (history.cluster_id, *history.origin.replaces)
+    }
     # The ID of a listed cluster may be unknown.
     unlisted = set() if "" in listed else {state.cluster_id for state in strays} - {"", *listed}
     count = len(clusters) + len(unlisted)

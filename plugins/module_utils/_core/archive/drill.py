@@ -9,6 +9,7 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
+from .histories import Series
 
 
 class DrillData(t.TypedDict):
@@ -45,6 +46,31 @@ def check_age(drill: DrillData, max_age: float | None) -> Refusal | None:
         "Download the bucket again. If that has nothing newer, run quorum.etcd.check, which reports failed uploads. An "
         "idle cluster uploads only its backups, so max_age must then exceed their interval.",
     )
+
+
+def check_archive(all_series: t.Sequence[Series], max_age: float | None, now: float) -> Refusal | None:
+    """Refuses the files of a cluster whose archive has stopped, or that has had no quorum for `max_age` seconds."""
+    scheduled = [series for series in all_series if series.stem or series.clock]
+    furthest = max(scheduled, key=lambda series: (series.last_index, series.ends_at), default=None)
+    if furthest and furthest.file_name.is_unarchived and not furthest.spans:
+        return _stopped(f"the WAL archive had stopped when {furthest.backup} was taken")
+    if max_age is None:
+        return None
+    confirmed = [series.ends_at for series in all_series if series.spans or not series.file_name.is_stale]
+    if now - max(confirmed, default=0) > max_age:
+        return _stopped("the recent backups are those of a member without quorum")
+    spans = [span for series in all_series for span in series.spans]
+    if not spans or now - max(span.saved_at for span in spans) <= max_age:
+        return None
+    # A scheduled backup says itself whether the archive has stopped, or was turned off.
+    revision = max(series.last_revision for series in scheduled)
+    unarchived = [series.backup for series in all_series if series not in scheduled and series.revision > revision > 0]
+    return _stopped(f"no increment has the last writes in {unarchived[-1]}") if unarchived else None
+
+
+def _stopped(problem: str) -> Refusal:
+    step = "Download the bucket again. If that has nothing newer, run quorum.etcd.check, which reports stopped timers."
+    return Refusal(codes.DATA_TOO_OLD, problem, step)
 
 
 def unusable_binary(program: str, problem: str) -> Refusal:

@@ -9,6 +9,7 @@ import itertools
 import typing as t
 
 from ..backup.later_writes import BACKUP, INCREMENT, KnownState
+from ..records.snapshots import ArchiveData
 from .histories import History, Series
 from .listing import Location
 from .periods import periods_of
@@ -57,7 +58,22 @@ def states_of(history: History) -> t.Iterator[KnownState]:
 
 def history_state(history: History) -> KnownState:
     """Returns the identity and the origin that all states of a history share."""
-    return KnownState(BACKUP, "", history.cluster_id, tuple(sorted(history.member_ids)), origin_text=history.origin_text)
+    return KnownState(
+        BACKUP, "", history.cluster_id, tuple(sorted(history.member_ids)), origin_text=history.origin_text
+    )
+
+
+def replayed_state(backup: KnownState, archive: ArchiveData) -> KnownState:
+    """Returns the state to which the increments in `archive` lead from a backup."""
+    if not archive["count"]:
+        return backup
+    return backup._replace(
+        raft_index=archive["last_index"],
+        term=archive["last_term"],
+        revision=archive["revision"],
+        auth_revision=0,
+        time=archive["ends_at"],
+    )
 
 
 def _backup_state(empty: KnownState, series: Series) -> KnownState:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 import typing as t
 
+from ..backup.later_writes import loss_step
 from ..backup.point_in_time import END
 from ..records.snapshots import ArchiveData
 from ..refusals import refusal as codes
@@ -66,6 +67,13 @@ def gap_refusal(archive: ArchiveData, reachable: int) -> Refusal:
     steps.append(advise("To lose the later writes, use {}.", terms.setting("until", str(reachable))))
     message = f"the last entry that can be reached is {reachable}: {archive['gap']}"
     return Refusal(codes.WAL_INCOMPLETE, message, join_advice(" ", steps))
+
+
+def fork_refusal(archive: ArchiveData | None, accept: t.Iterable[str]) -> Refusal | None:
+    """Refuses `end` if the cluster has abandoned a history, whose writes no restore can combine with the later ones."""
+    if not (archive and archive["fork"]):
+        return None
+    return Refusal(codes.LATER_WRITES_EXIST, archive["fork"], loss_step(accept))
 
 
 def archive_sentences(until: str, archive: ArchiveData | None, backup_time: str) -> t.Iterator[str]:

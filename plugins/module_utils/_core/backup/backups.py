@@ -113,7 +113,9 @@ def _replay_lines(backup: HostBackups, wals: t.Sequence[WalSpan]) -> list[str]:
         return wrap(f"The WAL reaches back to it on {', '.join(members)}, so a restore can replay later writes.")
     if not wals or backup.raft_index is None:
         return []
-    return ["No WAL that was read reaches back to it, so a restore would lose later writes."]
+    if all(wal.cluster_id == backup.cluster_id and wal.end < backup.raft_index for wal in wals):
+        return ["It is newer than every WAL that was read."]
+    return ["No WAL that was read reaches back to it, so a restore can replay only its increments, if any."]
 
 
 def describe_newest_backup(hosts: t.Iterable[HostBackups]) -> str:

@@ -9,7 +9,7 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, Text, advise, in_order
+from ..refusals.advice import Text, advise, in_order, join_advice
 from ..refusals.refusal import Refusal
 from ..state.times import utc_text
 from .origin import Origin, parse_origin
@@ -22,6 +22,7 @@ DATABASE = "database"
 WAL = "wal"
 # A restore raises the revision by at least this much.
 RESTORE_MARGIN = 500_000_000
+_OPTION_OF = {variable: option for option, variable in terms.VARIABLES.items()}
 
 
 class KnownState(t.NamedTuple):
@@ -107,7 +108,7 @@ def _contains(cover: KnownState, state: KnownState) -> bool:
         if state.kind == WAL:
             return (state.term, state.raft_index) <= (cover.term, cover.raft_index)
         return 0 < state.term <= cover.term and state.raft_index <= cover.raft_index
-    if 0 < state.raft_index <= cover.raft_index:
+    if 0 < state.raft_index <= cover.raft_index or (state.kind == WAL and 0 < state.term < cover.term):
         return True
     # Elections and logins raise the index too. The last entry of an increment is always a write.
     has_same_keys = state.kind in (BACKUP, DATABASE) and state.revision == cover.revision > 0
@@ -132,8 +133,10 @@ def latest_source(later: t.Sequence[KnownState], known: t.Iterable[KnownState]) 
     return {}
 
 
-def later_writes_refusal(later: t.Sequence[KnownState], source: t.Mapping[str, str], accept: t.Iterable[str]) -> Refusal:
-    """Returns the refusal for a result that would lack writes. `source` is as from `latest_source`."""
+def later_writes_refusal(
+    later: t.Sequence[KnownState], source: t.Mapping[str, str], accept: t.Iterable[str], playbook: str = ""
+) -> Refusal:
+    """Returns the refusal for a result that would lack writes. `source` and `playbook` are as in `source_step`."""
     latest = later[0]
     facts = {
         "cluster": latest.cluster_id,
@@ -142,12 +145,16 @@ def later_writes_refusal(later: t.Sequence[KnownState], source: t.Mapping[str, s
         "saved": latest.time and utc_text(int(latest.time)),
     }
     details = ", ".join(f"{name} {value}" for name, value in facts.items() if value)
-    loss = advise("To lose those writes, add {}.", terms.accept(",".join([*accept, codes.LATER_WRITES_EXIST])))
     return Refusal(
         codes.LATER_WRITES_EXIST,
         f"{latest.label} ({details}) shows writes that the result would lack",
-        in_order(_repair_step(latest, source), source_step(source), loss),
+        in_order(_repair_step(latest, source), source_step(source, playbook), loss_step(accept)),
     )
+
+
+def loss_step(accept: t.Iterable[str]) -> Text:
+    """Returns the advice to confirm the loss, in addition to the codes that the user has accepted."""
+    return advise("To lose those writes, add {}.", terms.accept(",".join([*accept, codes.LATER_WRITES_EXIST])))
 
 
 def _repair_step(latest: KnownState, source: t.Mapping[str, str]) -> Text:
@@ -155,16 +162,21 @@ def _repair_step(latest: KnownState, source: t.Mapping[str, str]) -> Text:
     if source.get("restore_until") == END:
         return ""
     if latest.kind == DATABASE:
-        return advise("To keep that member's data, run {}.", terms.RECOVER)
+        return advise("Use another member's data, or that database if it is intact ({}).", terms.RECOVER)
     if latest.kind == WAL:
-        return "To keep them, save another member's data (etcd_data_dir_snapshot), and restore that snapshot to its end."
+        return (
+            "To keep them, save another member's data (etcd_data_dir_snapshot), and restore that snapshot to its end."
+        )
     return "That file is damaged or unfinished, or no backup leads to it. Copy the files again, from all hosts."
 
 
-def source_step(source: t.Mapping[str, str]) -> Text:
-    """Returns the advice to restore the state that `latest_source` has found, or "" if it has found none."""
+def source_step(source: t.Mapping[str, str], playbook: str = "") -> Text:
+    """Returns the advice to restore the state that `latest_source` has found, or "" if it has found none.
+
+    `playbook` is the one that takes these variables, if the refused command does not.
+    """
     if not source:
         return ""
-    for_drill = f"src: {source['restore_from']}, until: {source['restore_until']}"
-    command = Advice(f"{for_drill} in a drill of etcd_backup", terms.playbook("restore", **source))
+    settings = join_advice(" ", [terms.setting(_OPTION_OF.get(name, name), value) for name, value in source.items()])
+    command = terms.playbook(playbook, **source) if playbook else settings
     return advise("To restore the latest state that can be reached, use {}.", command)

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Selects the WALs that can continue a backup, and the last entry to apply.
 
-A log's last entries may never have been committed, and its own commit index lags behind the acknowledged writes. Logs
-with the same last term are prefixes of one leader's log, so what one of them knows holds for the others.
+A log's own commit index lags behind the acknowledged writes, so the newest log is applied to its end, as in a recovery.
+The end of a log with an older term may have been overwritten, so that log counts only up to its commit index.
 """
 
 from __future__ import annotations
@@ -16,7 +16,6 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise, join_advice
 from ..refusals.refusal import Refusal
-from ..state.quorum import Quorum
 
 END = "end"
 _WITHOUT_REPLAY = "To restore the backup as it is, unset etcd_cluster_restore_until."
@@ -31,20 +30,25 @@ NO_LOG: LogData = {
     "last_index": 0,
     "commit": 0,
     "in_use": False,
+    "modified": 0,
     "checkpoint": None,
 }
 
 
 class Backup(t.NamedTuple):
-    """The last Raft entry and the cluster of a backup. `cluster_id` is None if the backup has no metadata record."""
+    """The last Raft entry and the cluster of a backup. `cluster_id` is None if the backup has no metadata record.
+
+    `term` is the highest that the backup and its increments show, or 0.
+    """
 
     raft_index: int
     cluster_id: str | None
     member_ids: frozenset[str]
+    term: int = 0
 
 
 class Candidate(t.NamedTuple):
-    """A host that can provide the Raft entries up to `committed`, all of which are known to be committed.
+    """A host that can provide the Raft entries up to `committed`, each of which may have been acknowledged.
 
     The host reads any archived increments before its WAL.
     """
@@ -80,13 +84,13 @@ def choose_replay(
     """Chooses the last entry to replay on top of a backup, and the hosts that can provide the entries.
 
     logs: pairs of a host name and a WAL on that host.
-    until: a Raft index, or `end` for the last committed entry.
+    until: a Raft index, or `end` for the last entry that may have been acknowledged.
     again: whether to also use the WALs that an earlier restore has set aside.
     archived: a candidate for each host that can read the archived increments.
     """
     if until != END and int(until) < backup.raft_index:
         return _target_precedes_backup(backup, until)
-    related = [(host, log) for host, log in logs if _is_same_cluster(backup, log)]
+    related = [(host, log) for host, log in logs if is_same_cluster(backup, log)]
     # Only a WAL that was set aside has a suffix.
     usable = [(host, log) for host, log in related if again or not log["suffix"]]
     archive_has_target = archived and until != END and int(until) <= archived[0].committed
@@ -95,7 +99,7 @@ def choose_replay(
     if not (usable or archive_has_target or has_only_archive):
         return _no_usable_log(backup, logs, related)
 
-    ranked = _rank_candidates(usable, archived)
+    ranked = _rank_candidates(usable, archived, backup.term)
     last_committed = max(backup.raft_index, ranked[0].committed)
     last_index = last_committed if until == END else int(until)
     candidates = [candidate for candidate in ranked if max(backup.raft_index, candidate.committed) >= last_index]
@@ -104,37 +108,30 @@ def choose_replay(
     return Choice(last_index, candidates, behind=ranked[len(candidates) :])
 
 
-def _rank_candidates(logs: t.Sequence[tuple[str, LogData]], archived: t.Sequence[Candidate]) -> list[Candidate]:
+def _rank_candidates(
+    logs: t.Sequence[tuple[str, LogData]], archived: t.Sequence[Candidate], saved_term: int
+) -> list[Candidate]:
     """Returns the sources of entries, the furthest-reaching first. Omits a WAL that adds nothing to the archive."""
-    all_logs = [log for _host, log in logs]
-    candidates = [Candidate(host, log, _last_committed_index(log, all_logs)) for host, log in logs]
+    newest_term = max([saved_term, *(log["last_term"] for _host, log in logs)])
+    candidates = [Candidate(host, log, _last_usable_index(log, newest_term)) for host, log in logs]
     if archived:
         candidates = [candidate for candidate in candidates if candidate.committed > archived[0].committed]
         candidates.extend(archived)
     return sorted(candidates, key=lambda candidate: -candidate.committed)
 
 
-def _is_same_cluster(backup: Backup, log: LogData) -> bool:
+def is_same_cluster(backup: Backup, log: LogData) -> bool:
     """Returns whether a WAL is from the backup's cluster: by the cluster ID if known, or else by a shared member."""
     if backup.cluster_id:
         return log["cluster_id"] == backup.cluster_id
     return not backup.member_ids.isdisjoint([log["member_id"], *log["voters"]])
 
 
-def _last_committed_index(log: LogData, logs: t.Sequence[LogData]) -> int:
-    """Returns the last entry of `log` that is on a quorum, or that a log of the same term records as committed."""
-    same_term = [peer for peer in logs if peer["last_term"] == log["last_term"]]
-    ends = {peer["member_id"]: peer["last_index"] for peer in same_term if peer["member_id"] in log["voters"]}
-    on_quorum = [index for index in ends.values() if _is_on_quorum(index, ends.values(), len(log["voters"]))]
-    recorded = [min(peer["commit"], peer["last_index"]) for peer in same_term]
-    highest_committed = max([*on_quorum, *recorded])
-    return max(log["commit"], min(log["last_index"], highest_committed))
-
-
-def _is_on_quorum(index: int, ends: t.Iterable[int], voters: int) -> bool:
-    """Returns whether a quorum has the entry. `ends` has the last index of each voting member whose log is known."""
-    copies = sum(1 for end in ends if end >= index)
-    return Quorum(voters, copies).holds
+def _last_usable_index(log: LogData, newest_term: int) -> int:
+    """Returns the last entry of a log that may have been acknowledged. A damaged log may lack that entry."""
+    if log["last_term"] < newest_term:
+        return log["commit"]
+    return max(log["commit"], log["last_index"])
 
 
 def _target_precedes_backup(backup: Backup, until: str) -> Refusal:
@@ -178,7 +175,7 @@ def _no_usable_log(
 def entry_not_committed(index: int, committed: int) -> Refusal:
     return Refusal(
         codes.ENTRY_NOT_COMMITTED,
-        f"entry {index} is not known to be committed; the last committed entry is {committed}",
+        f"no usable log has entry {index}; the last entry is {committed}",
         advise("Choose an earlier entry, or use {}.", terms.setting("until", END)),
     )
 

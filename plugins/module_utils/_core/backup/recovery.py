@@ -21,6 +21,7 @@ from ..refusals.refusal import Refusal, run_checks
 from ..state.data_directory import DataDirectory
 from ..state.model import Cluster, Member, hex_id
 from ..state.quorum import Quorum, is_healthy, quorum_of
+from .later_writes import DATABASE, WAL, KnownState, later_states, later_writes_refusal, latest_source
 
 # Recovery actions.
 NOTHING = "nothing"
@@ -84,11 +85,13 @@ class Consent(t.NamedTuple):
     survivor: the member whose data the new cluster starts from.
     accept: the refusal codes to override.
     database_only: whether a damaged WAL may be discarded.
+    cluster_name: the name with which a restore is confirmed instead, if known.
     """
 
     survivor: str = ""
     accept: frozenset[str] = frozenset()
     database_only: bool = False
+    cluster_name: str = ""
 
 
 class Loss(t.NamedTuple):
@@ -136,8 +139,10 @@ class Recovery(t.NamedTuple):
     warnings: tuple[str, ...] = ()
 
 
-def recover(cluster: Cluster | None, hosts: t.Sequence[SurvivingData], consent: Consent) -> Recovery | Refusal:
-    """Plans how to regain quorum. `cluster` is None if no member responds."""
+def recover(
+    cluster: Cluster | None, hosts: t.Sequence[SurvivingData], consent: Consent, known: t.Sequence[KnownState] = ()
+) -> Recovery | Refusal:
+    """Plans how to regain quorum. `cluster` is None if no member responds. `known` are the states in other files."""
     if cluster is not None and cluster.has_quorum:
         return _plan_with_quorum(cluster, hosts, consent)
     assessment = assess_survivors(hosts, consent.survivor)
@@ -148,6 +153,9 @@ def recover(cluster: Cluster | None, hosts: t.Sequence[SurvivingData], consent: 
     quorum_refusal = None
     if codes.QUORUM_CAN_RETURN not in consent.accept:
         quorum_refusal = _check_quorum_lost(cluster, assessment)
+    later_writes = _check_later_writes(assessment, hosts, known, consent)
+    if later_writes and not later_writes.is_accepted(consent.accept):
+        return quorum_refusal or later_writes
     if chosen.has_database_only and not (named and consent.database_only):
         # The assessment has replaced the log position of `chosen` with that of its usable data.
         as_observed = next(host for host in hosts if host.name == chosen.name)
@@ -159,7 +167,11 @@ def recover(cluster: Cluster | None, hosts: t.Sequence[SurvivingData], consent: 
     # No host has used the restored data yet, so the named host is not behind.
     if assessment.best.is_untouched:
         return Recovery(RECOVER, named)
-    checks = (lambda: _check_quorum_lost(cluster, assessment), lambda: _check_up_to_date(named, assessment.best))
+    checks = (
+        lambda: _check_quorum_lost(cluster, assessment),
+        lambda: _check_up_to_date(named, assessment.best),
+        lambda: later_writes,
+    )
     outcome = run_checks(checks, consent.accept)
     if isinstance(outcome, Refusal):
         return outcome
@@ -309,6 +321,40 @@ def _check_quorum_lost(cluster: Cluster | None, assessment: Assessment) -> Refus
         f"{quorum.size}, so the cluster can resume without data loss",
         step,
         before=quorum,
+    )
+
+
+def _check_later_writes(
+    assessment: Assessment, hosts: t.Sequence[SurvivingData], known: t.Sequence[KnownState], consent: Consent
+) -> Refusal | None:
+    """Refuses a recovery if a backup, an increment or an unusable member has writes that the best data lacks."""
+    result = _state_of(assessment.best)
+    if assessment.loss.is_possible:
+        usable = {host.name for host in assessment.candidates}
+        known = [*known, *(_state_of(host) for host in hosts if host.name not in usable and host.directory.cluster_id)]
+    # Unlike a log, a database has a revision, which shows whether a backup with a higher index has any more writes.
+    databases = [state for state in known if state.kind == DATABASE and state.raft_index <= result.raft_index]
+    later = later_states(result, known, databases, consent.cluster_name)
+    if not later:
+        return None
+    source = latest_source(later, known)
+    if source and consent.cluster_name:
+        source["forget"] = consent.cluster_name
+    return later_writes_refusal(later, source, sorted(consent.accept), playbook="restore")
+
+
+def _state_of(host: SurvivingData) -> KnownState:
+    """Returns the state with which the host's log ends, or else its usable data."""
+    directory = host.directory
+    term, index = host.position
+    return KnownState(
+        kind=DATABASE if host.has_database_only else WAL,
+        path="the data",
+        cluster_id=hex_id(directory.cluster_id) if directory.cluster_id else "",
+        member_ids=tuple(hex_id(member.member_id) for member in directory.newest_members),
+        raft_index=index,
+        term=term,
+        host=host.name,
     )
 
 

@@ -234,15 +234,13 @@ class ReplayData(t.TypedDict):
 
 
 class SelectionData(t.TypedDict):
-    """What the controller's files around a backup show. `reason` says why it was selected from a directory.
-
-    `last_revision` is the highest revision that those files show of the cluster.
-    """
+    """What the controller's files around a backup show. `reason` says why it was selected from a directory."""
 
     bundle: Bundle | None
     reason: str
-    last_revision: int
     is_directory: bool
+    # The label with which the user has named one of a directory's clusters, or empty.
+    label: str
     # The fields of each KnownState that the files show.
     states: list[dict[str, t.Any]]
 

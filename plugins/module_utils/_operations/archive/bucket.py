@@ -13,11 +13,11 @@ from ..._core.archive import choice
 from ..._core.archive.histories import Cluster, History, Series, clusters_of
 from ..._core.archive.increments import Header
 from ..._core.archive.listing import Location
+from ..._core.archive.selection import Wanted
 from ..._core.archive.states import furthest_states, history_state
+from ..._core.archive.target import target_time
 from ..._core.backup.later_writes import KnownState
 from ..._core.backup.names import BackupName, time_in_name
-from ..._core.archive.selection import Wanted
-from ..._core.archive.target import target_time
 from ..._core.backup.point_in_time import END
 from ..._core.backup.snapshots import Snapshot
 from ..._core.records.snapshots import ArchiveData
@@ -27,12 +27,12 @@ from ..._core.refusals.refusal import Refusal
 from ..._core.refusals.terms import option
 from ..._core.state.model import hex_id
 from ..._core.state.times import utc_text
-from ..data.known_state import named_state
 from ..backup.age import is_encrypted
 from ..backup.encrypted import Identity, decrypt_into
 from ..backup.snapshot_input import refusals_naming
 from ..backup.verification import read_snapshot
 from ..cluster.exceptions import Refused
+from ..data.known_state import named_state
 from ..host.atomic import remove_tree
 from .bucket_files import BucketFiles
 from .chain import Request
@@ -49,7 +49,7 @@ class Selected(t.NamedTuple):
     """The backup at `path`, as a verified plain `snapshot`, and the file `bundle` with the increments that continue it.
 
     `reason` says why they were selected. `states` are the furthest that the files show of that cluster, and `family`
-    also has those of the clusters that came before and after it.
+    also has those of the clusters that came before and after it. `series` are all files of that cluster.
     """
 
     path: str
@@ -60,6 +60,7 @@ class Selected(t.NamedTuple):
     reason: str = ""
     states: t.Sequence[KnownState] = ()
     family: t.Sequence[KnownState] = ()
+    series: t.Sequence[Series] = ()
 
 
 class Bucket:
@@ -86,7 +87,7 @@ class Bucket:
         warnings = [f"A damaged file is left out: {message}." for message in damaged[:_SHOWN_FILES]]
         if len(damaged) > _SHOWN_FILES:
             warnings.append(f"{len(damaged) - _SHOWN_FILES} more damaged files are left out.")
-        unread = self._unread()
+        unread = [] if self._is_around_backup else self._unread()
         if unread:
             warnings.append(f"Files that cannot be read are left out ({len(unread)}): {unread[0].message}.")
         unknown = [] if self._is_around_backup else survey.files.unknown
@@ -129,7 +130,7 @@ class Bucket:
         # A label leaves out later restores, but the new cluster replaces those too.
         whole = next(cluster for cluster in self.clusters if history in cluster)
         family = [state for part in whole for state in furthest_states(part)]
-        return selected._replace(states=[*furthest_states(history), *strays], family=family)
+        return selected._replace(states=[*furthest_states(history), *strays], family=family, series=history.series)
 
     def continue_backup(self, path: str, snapshot: Snapshot, until: str, stops_at_target: bool) -> Selected | None:
         """Bundles the increments that continue the verified backup at `path`. Returns None if its cluster has none."""
@@ -165,9 +166,7 @@ class Bucket:
 
     def _unread(self, since: float = 0, member_ids: t.Container[str] = ()) -> list[Refusal]:
         """Returns why directories, and files from this time on, cannot be read. Omits these members' increments."""
-        files = [
-            file for file in self.survey.unread if not (0 < file.taken_at < since or file.member_id in member_ids)
-        ]
+        files = [file for file in self.survey.unread if not (0 < file.taken_at < since or file.member_id in member_ids)]
         return [*self.survey.files.unreadable, *(file.refusal for file in files)]
 
     def _attempt(self, history: History, backup: Series, until: str, reads_all: bool, stops: bool) -> Selected:

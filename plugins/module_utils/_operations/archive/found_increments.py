@@ -16,8 +16,6 @@ from ..cluster.exceptions import Refused
 from .directory import IncrementPath
 from .increment_file import DamagedIncrement, Increment
 
-_ENCRYPTED_ON_HOST = "only the controller can decrypt it, so copy the backup and its increments there"
-
 
 class Unusable(OSError):
     """An increment cannot be used. The message names the file and its problem."""
@@ -26,10 +24,10 @@ class Unusable(OSError):
 class FoundIncrements:
     """A set of increments. `paths` has the copies of each, and `problems` says by path why a copy was unusable.
 
-    `identity` decrypts increments into a file beside `scratch`, and is None on a host.
+    `identity` decrypts increments into a file beside `scratch`.
     """
 
-    def __init__(self, found: t.Iterable[IncrementPath], scratch: str, identity: Identity | None) -> None:
+    def __init__(self, found: t.Iterable[IncrementPath], scratch: str, identity: Identity) -> None:
         self.problems: dict[str, str] = {}
         self.paths: dict[Name, list[str]] = {}
         self._headers: dict[str, Header] = {}
@@ -76,8 +74,6 @@ class FoundIncrements:
         """Opens an increment's file or, if that is encrypted, a decrypted copy that is already unlinked."""
         if not is_encrypted(path):
             return open(path, "rb")
-        if self._identity is None:
-            raise DamagedIncrement(_ENCRYPTED_ON_HOST)
         plain = f"{self._scratch}.decrypted"
         try:
             decrypt(path, plain, self._identity)

@@ -100,8 +100,7 @@ def switch_series(state: State, backup: BackupStatus, store: Store, destination:
     later = [
         increment
         for increment in sorted(find_increments(store.directory))
-        if increment.name.series == state.series
-        and base.raft_index < increment.name.last <= state.last_write
+        if increment.name.series == state.series and base.raft_index < increment.name.last <= state.last_write
     ]
     if last_reachable(base.raft_index, [increment.name for increment in later]) < state.last_write:
         raise MissingEntries(f"an increment of the backup {state.base.name} was deleted")

@@ -157,7 +157,9 @@ class Survey:
         with contextlib.ExitStack() as stack:
             plain = path
             if is_encrypted(path):
-                plain = decrypt_into(path, stack.enter_context(tempfile.TemporaryDirectory(dir=self.work)), self.identity)
+                plain = decrypt_into(
+                    path, stack.enter_context(tempfile.TemporaryDirectory(dir=self.work)), self.identity
+                )
             content = read_database_file(plain)
         if not (content and content.members):
             raise Refused(damaged(path, "its members cannot be read"))

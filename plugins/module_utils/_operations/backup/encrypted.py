@@ -33,6 +33,9 @@ class Identity(t.NamedTuple):
     read: t.Callable[[str], str]
 
 
+NO_IDENTITY = Identity("", str)
+
+
 def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[str]) -> Snapshot:
     """Adds an encrypted copy of a verified snapshot to a backup directory, and returns that copy.
 

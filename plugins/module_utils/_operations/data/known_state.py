@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from ..._core.backup.later_writes import BACKUP, KnownState
 from ..._core.backup.snapshots import Snapshot
-from ..._core.state.times import unix_time
-from .database_file import open_database
 from ..._core.state.model import hex_id
+from ..._core.state.times import unix_time
 from ..._formats.bbolt.database_content import DatabaseContent, read_content
+from .database_file import open_database
 
 
 def state_in(content: DatabaseContent, kind: str, path: str) -> KnownState:

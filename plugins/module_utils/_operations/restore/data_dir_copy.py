@@ -125,6 +125,17 @@ def assign_cluster(copy: str, cluster: NewCluster) -> None:
         snapshot.write(content)
 
 
+def store_position(copy: str, replay: Replay) -> None:
+    """Gives a replayed database the index and the term of the member's last entry. Raises OSError.
+
+    The temporary etcd has appended entries of its own, which would hide as many later ones of the real cluster.
+    """
+    position = {b"consistent_index": replay.last_index, b"term": replay.last_term}
+    with edit_database(database_path(copy)) as database:
+        stored = {name: number.to_bytes(8, "big") for name, number in position.items()}
+        database.replace(b"meta", {**database.values(b"meta"), **stored})
+
+
 @contextlib.contextmanager
 def edit_database(path: str) -> t.Iterator[Transaction]:
     """Yields a transaction on a database file, and commits it on exit.

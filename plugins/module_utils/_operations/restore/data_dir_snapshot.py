@@ -17,6 +17,7 @@ import typing as t
 from dataclasses import replace
 
 from ..._client.errors import EtcdError
+from ..._core.backup.later_writes import DATABASE, KnownState, later_writes_refusal
 from ..._core.backup.recovery import describe_database_loss, unusable_directory
 from ..._core.backup.restore_checks import data_in_use
 from ..._core.backup.snapshots import Snapshot
@@ -37,7 +38,7 @@ from ..data.replay import read_with_replay
 from ..host.atomic import remove_tree, rename
 from ..host.throwaway import UNREACHABLE_URL
 from .compaction import compact_database
-from .data_dir_copy import assign_cluster, copy_database, copy_entries, max_copy_size
+from .data_dir_copy import assign_cluster, copy_database, copy_entries, max_copy_size, store_position
 from .isolated_member import apply_log
 from .rehearsal import rehearse
 
@@ -54,6 +55,7 @@ class StoppedMember(t.NamedTuple):
     wal_dir: str
     program: str
     database_only: bool = False
+    accept: t.Sequence[str] = ()
 
 
 class _Source(t.NamedTuple):
@@ -102,11 +104,7 @@ def save_stopped_member(
             return None, _require_source(member, path, may_be_running=bool(rehearse_with)).warnings
         source, warnings = _copy_and_replay(member, path, copy, may_be_running=bool(rehearse_with), seconds=seconds)
         snapshot = _convert_to_snapshot(database_path(copy), source)
-        if (snapshot.revision or 0) < (source.found.revision or 0):
-            warnings.append(
-                f"The snapshot ends at revision {snapshot.revision}, but the unusable database had reached "
-                f"{source.found.revision}. Keys that were never in this member's WAL are missing."
-            )
+        warnings += _check_revision(member, source, snapshot)
         if rehearse_with:
             rehearse(snapshot, rehearse_with, work)
         snapshot = snapshot._replace(path=path)
@@ -119,6 +117,18 @@ def save_stopped_member(
         if not check:
             with contextlib.suppress(OSError):
                 remove_tree(work)
+
+
+def _check_revision(member: StoppedMember, source: _Source, snapshot: Snapshot) -> list[str]:
+    """Raises Refused if the member's unusable database is ahead of the snapshot. Warns if that is accepted."""
+    revision = source.found.revision or 0
+    if revision <= (snapshot.revision or 0):
+        return []
+    stored = KnownState(DATABASE, database_path(member.data_dir), "", revision=revision)
+    refusal = later_writes_refusal([stored], {}, member.accept)
+    if not refusal.is_accepted(member.accept):
+        raise Refused(refusal)
+    return [f"Accepted {refusal.code}: {refusal.message}."]
 
 
 def _require_source(member: StoppedMember, path: str, may_be_running: bool) -> _Source:
@@ -158,6 +168,7 @@ def _copy_and_replay(
             raise
         source, _needs_etcd = _copy_consistently(member, copy, lambda: _without_entries(inspect()))
         return source, [f"The WAL was not replayed: {error.message}", *source.warnings]
+    store_position(copy, source.replay)
     return source, [*source.warnings, *_finish_compactions(member, copy, before, seconds)]
 
 

@@ -12,13 +12,15 @@ import time
 import typing as t
 
 from ..._core.archive import drill
-from ..._core.archive.target import gap_refusal, resolve_restore_target
+from ..._core.archive.states import replayed_state
+from ..._core.archive.target import fork_refusal, gap_refusal, resolve_restore_target
+from ..._core.backup.later_writes import later_states, later_writes_refusal, latest_source
 from ..._core.backup.point_in_time import END, entry_not_committed
 from ..._core.backup.restore_checks import check_snapshot_version
 from ..._core.backup.snapshot_refusals import unusable_path
 from ..._core.backup.snapshots import Snapshot
 from ..._core.records.snapshots import ArchiveData, ReplayOrigin
-from ..._core.refusals.refusal import Refusal
+from ..._core.refusals.refusal import Refusal, run_checks
 from ..._core.state.times import unix_time, utc_text
 from ..._core.state.versions import minor_of
 from ..archive.bucket import Selected
@@ -27,11 +29,11 @@ from ..backup.backups import staged_replacement
 from ..backup.snapshot_records import read_record, write_record
 from ..backup.staging import copy_privately
 from ..cluster.exceptions import Refused
+from ..data.known_state import named_state
 from ..host.programs import binary_version, run_program, search_path
 from .point_in_time import Request, replay_backup
 from .rehearsal import rehearse
 from .replay_source import Archived, Source
-
 
 
 class Binary(t.NamedTuple):
@@ -68,6 +70,7 @@ def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Se
     backup = selected.snapshot
     archive = selected.archive
     last_index = _last_index(until, archive)
+    warnings = _require_complete(selected, accept) if until == END else []
     refusal = check_snapshot_version(selected.path, backup.storage_version or backup.cluster_version, binary.version)
     if refusal:
         raise Refused(refusal)
@@ -92,12 +95,23 @@ def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Se
         "ends_at": utc_text(ends_at),
         "age": int(time.time() - ends_at),
     }
-    warnings = replayed.warnings
+    warnings += replayed.warnings
     if backup.cluster_version and minor_of(backup.cluster_version) != minor_of(binary.version):
         warnings.append(
             f"etcd {binary.version} has replayed the data of a cluster with version {backup.cluster_version}."
         )
     return Drilled(snapshot, data, warnings)
+
+
+def _require_complete(selected: Selected, accept: t.Sequence[str]) -> list[str]:
+    """Raises Refused if another file shows writes that the result would lack. Returns warnings if that is accepted."""
+    result = replayed_state(named_state(selected.path, selected.snapshot), selected.archive)
+    later = later_states(result, selected.states)
+    refusal = later_writes_refusal(later, latest_source(later, selected.states), accept) if later else None
+    outcome = run_checks([lambda: fork_refusal(selected.archive, accept), lambda: refusal], accept)
+    if isinstance(outcome, Refusal):
+        raise Refused(outcome)
+    return list(outcome)
 
 
 def _last_index(until: str, archive: ArchiveData) -> int:

@@ -9,6 +9,7 @@ import contextlib
 import os
 import tempfile
 import typing as t
+from pathlib import Path
 
 from ..._core.records.snapshots import LogData
 from ..._core.state.model import hex_id
@@ -46,18 +47,18 @@ def _describe_log(data_dir: str, wal_dir: str, suffix: str) -> LogData | None:
         # Read first, so that the WAL has its entry.
         checkpoint = read_checkpoint(database_path(paths.data_dir))
         directory = read_data_directory(*paths)
-    # A membership change may be uncommitted, so a majority of neither list is certain to be a quorum.
-    members = directory.members if directory.members == directory.members_at_last_index else None
+        modified = max(segment.stat().st_mtime for segment in Path(paths.wal_dir).glob("*.wal"))
     return {
         "directory": paths.wal_dir,
         "suffix": suffix,
         "cluster_id": hex_id(directory.cluster_id) if directory.cluster_id else None,
         "member_id": hex_id(directory.member_id) if directory.member_id else None,
-        "voters": [hex_id(member.member_id) for member in members or () if member.is_voter],
+        "voters": [hex_id(member.member_id) for member in directory.members or () if member.is_voter],
         "last_term": directory.last_term or 0,
         "last_index": directory.last_index or 0,
         "commit": directory.known_commit or 0,
         "in_use": directory.in_use,
+        "modified": modified,
         "checkpoint": checkpoint._asdict() if checkpoint else None,
     }
 

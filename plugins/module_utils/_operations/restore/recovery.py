@@ -11,6 +11,7 @@ import typing as t
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._client.queries import query_each
+from ..._core.backup.later_writes import KnownState
 from ..._core.backup.recovery import Consent, Recovery, SurvivingData, recover
 from ..._core.output.recovery_text import recovery_text
 from ..._core.refusals import refusal as codes
@@ -33,9 +34,10 @@ def observe_and_plan_recovery(
     unreachable: t.Sequence[str],
     consent: Consent,
     clock: Clock = time,
+    known: t.Sequence[KnownState] = (),
 ) -> tuple[Recovery, str]:
     """Returns the recovery plan and its report. Raises Refused, EtcdError, InvalidEndpoint."""
-    verdict = recover(_observe_after_election(pool, clock), hosts, consent)
+    verdict = recover(_observe_after_election(pool, clock), hosts, consent, known)
     text = recovery_text(hosts, unreachable, consent.survivor)
     if not isinstance(verdict, Refusal):
         return verdict, text

@@ -1,10 +1,10 @@
 ---
 # No member is stopped or changed.
-- name: Read the WAL
+- name: Read the WAL and list the backups
   quorum.etcd.role_step: {name: replay.read_logs}
   register: etcd_cluster__logs
 
-- name: Replay the WAL on a copy of the snapshot, if one continues it
+- name: Look for later writes, and replay them on a copy of the snapshot if requested
   quorum.etcd.role_step: {name: replay.apply}
   register: etcd_cluster__snapshot
   run_once: true

@@ -14,9 +14,8 @@
     - name: Preflight
       ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/preflight.yml"
 
-    - name: Continue the snapshot with a member's WAL
-      ansible.builtin.include_tasks: phases/replay.yml
-      when: etcd_cluster__options.restore_until != '' or etcd_cluster__desired.check_mode
+    - name: Compare the snapshot with the other sources, and continue it if requested
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/replay.yml"
 
     - name: Plan
       ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/plan.yml"
@@ -55,6 +54,9 @@
       quorum.etcd.role_step: {name: restore.verify_access}
       register: etcd_cluster__compared_access
       run_once: true
+
+    - name: Mark the restore as finished, if there was one
+      quorum.etcd.role_step: {name: recover.end_recovery}
   always:
     - name: Delete the temporary snapshots, if any
       quorum.etcd.role_step: {name: snapshot_files.clean_up}

@@ -11,11 +11,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ...backup.point_in_time import END, Candidate
+from ...backup.later_writes import KnownState
+from ...backup.point_in_time import Candidate
 from ...records.snapshots import EarlierRestores, RestoreRecord, SavedReplay
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import advise
+from ...refusals.advice import advise, join_advice
 from ...refusals.refusal import Refusal
 from ...service.jobs import STATE_DIR
 from ...state.hosts import DATA, STAGED
@@ -70,21 +71,27 @@ def is_finished(run: Run, cluster_id: str) -> bool:
     return cluster_id in _started_clusters(run)
 
 
-def check_same_end(run: Run, cluster_id: str) -> t.Iterator[Refusal]:
-    """Refuses to report a finished restore to `end` as done if its directory has got later increments since."""
-    selection = run.source.get("selection")
-    if not selection or run.options["restore_until"] != END or codes.LATER_WRITES_EXIST in run.options["accept"]:
+def again_variables(run: Run, cluster_id: str) -> dict[str, str]:
+    """Returns the variables with which a restore replaces the cluster that the same command has made."""
+    return {"restore_again": f"after-{cluster_id}", "forget": run.options["name"]}
+
+
+def check_unchanged(run: Run, cluster_id: str, databases: t.Sequence[KnownState]) -> t.Iterator[Refusal]:
+    """Refuses to report a finished restore as done unless the members' `databases` still have its revision."""
+    initial_revisions = filter(None, (host.logs["earlier"]["initial_revision"] for host in run.everywhere))
+    newest = max(databases, key=lambda database: database.revision, default=None)
+    if newest and any(0 <= newest.revision - start <= newest.origin.revoking_revisions for start in initial_revisions):
         return
-    records = [record for host in run.everywhere for record in host.logs["earlier"]["records"]]
-    restored = max((record["last_index"] for record in records if record["cluster_id"] == cluster_id), default=0)
-    available = selection["bundle"]["archive"]["last_index"]
-    if 0 < restored < available:
-        yield Refusal(
-            codes.LATER_WRITES_EXIST,
-            f"the cluster was restored up to entry {restored}, but the directory now reaches entry {available}",
-            f"To restore again, and lose the writes since that restore, use -e etcd_cluster_restore_again={available} "
-            f"-e etcd_cluster_forget={run.options['name']}. To keep the cluster as it is, nothing is left to do.",
-        )
+    settings = [terms.setting(name, value) for name, value in again_variables(run, cluster_id).items()]
+    yield Refusal(
+        codes.ALREADY_RESTORED,
+        f"this command has already restored the cluster {cluster_id}, which has changed since",
+        advise(
+            "To restore again, and lose the writes since then, use {}. To keep the cluster as it is, do nothing.",
+            join_advice(" ", settings),
+        ),
+        binding=True,
+    )
 
 
 def is_begun(run: Run, cluster_id: str) -> bool:

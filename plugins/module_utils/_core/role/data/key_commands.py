@@ -18,7 +18,8 @@ from ..run.state import Run
 
 def source_file(run: Run) -> str:
     """Returns the value of etcd_cluster_restore_from for the run's backup, which it may have found in a directory."""
-    if run.source.get("selection"):
+    selection = run.source.get("selection")
+    if selection and selection["is_directory"]:
         return run.snapshot["snapshot"]["path"]
     return run.options["restore_from"]
 

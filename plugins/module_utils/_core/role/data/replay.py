@@ -8,18 +8,14 @@ from __future__ import annotations
 import typing as t
 
 from ...archive import target
-from ...archive.neighbors import Reach
-from ...archive.selection import Wanted
 from ...backup import point_in_time
 from ...backup.checkpoints import Checkpoint
 from ...backup.point_in_time import END, NO_LOG, Candidate, Choice
 from ...output.lines import wrap
 from ...records.cluster import MemberProgress
 from ...records.snapshots import ArchiveData, Bundle, ReplayOrigin
-from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
 from ...state.hosts import ABSENT, EMPTY, STAGED
-from ...state.times import unix_time
 from ..run.state import Run
 
 
@@ -28,29 +24,9 @@ def replay_origin(run: Run) -> ReplayOrigin:
     return {"sha256": run.snapshot["snapshot"]["sha256"], "until": run.options["restore_until"]}
 
 
-def wanted_backup(run: Run) -> Wanted:
-    """Returns the details of the restored backup by which its increments are found in the WAL archive."""
-    snapshot = run.snapshot["snapshot"]
-    taken_at = unix_time(snapshot["taken_at"]) if snapshot["taken_at"] else 0
-    return Wanted(
-        file_name=snapshot["path"].rpartition("/")[2],
-        member_ids=[member["id"] for member in snapshot["members"] or ()],
-        cluster_id=snapshot["cluster_id"] or "",
-        taken_at=taken_at,
-    )
-
-
 def stops_at_target(run: Run) -> bool:
     """Returns whether the run needs no increment after its target. The other runs also search the later writes."""
     return not (run.check_mode or run.operation.copies_keys)
-
-
-def needs_controller_refusal(run: Run) -> Refusal:
-    return Refusal(
-        codes.WAL_INCOMPLETE,
-        f"the increments beside an encrypted or packed backup cannot be read on {run.source['host']}",
-        "Copy the backup and its increments to the controller, or use the host's plain backup.",
-    )
 
 
 def choose_source(run: Run, bundle: Bundle | None = None) -> Choice | Refusal:
@@ -78,7 +54,8 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     """Returns the WALs and archives that continue the backup up to `until`, the preferred one first, or a refusal."""
     snapshot = run.snapshot["snapshot"]
     members = frozenset(member["id"] for member in snapshot["members"] or ())
-    backup = point_in_time.Backup(run.snapshot_contents["raft_index"], snapshot["cluster_id"], members)
+    term = max(run.snapshot_contents["term"], archive["last_term"] if archive else 0)
+    backup = point_in_time.Backup(run.snapshot_contents["raft_index"], snapshot["cluster_id"], members, term)
     logs = []
     for host in run.everywhere:
         logs += [(host.host, log) for log in host.logs["logs"]]
@@ -87,8 +64,8 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     archived = []
     if archive and archive["is_related"]:
         archived = [Candidate(host.host, NO_LOG, archive["last_index"]) for host in run.everywhere]
-    elif run.options["restore_until"] == END and not logs and _has_no_data(run):
-        # Nothing has followed the backup, so it is the latest state.
+    elif run.options["restore_until"] == END and all(_has_wal_or_nothing(host, backup) for host in run.everywhere):
+        # The backup itself is the latest state, unless one of those WALs goes further.
         archived = [Candidate(host.host, NO_LOG, backup.raft_index) for host in run.everywhere]
     choice = point_in_time.choose_replay(backup, logs, until, again, archived)
     if isinstance(choice, Refusal):
@@ -102,23 +79,10 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     return choice._replace(candidates=ordered)
 
 
-def _has_no_data(run: Run) -> bool:
-    """Returns whether no host has a member's data, not even a part that may be newer than the backup."""
-    return all(host["data_dir"]["state"] in (ABSENT, EMPTY, STAGED) for host in run.hosts)
-
-
-def reach_of(run: Run, choice: Choice | Refusal, bundle: Bundle | None) -> Reach | None:
-    """Returns how far `end` gets from a backup file on the controller. None for any other target or source."""
-    if run.options["restore_until"] != END or run.source["host"] or run.source.get("selection"):
-        return None
-    snapshot = run.snapshot["snapshot"]
-    member_ids = [member["id"] for member in snapshot["members"] or ()]
-    if not isinstance(choice, Refusal):
-        uses_wal = any(candidate.uses_wal for candidate in choice.candidates)
-        return Reach(snapshot["path"], member_ids, choice.last_index, uses_wal)
-    if bundle and bundle["archive"]["gap"] and not bundle["archive"]["is_ambiguous"]:
-        return Reach(snapshot["path"], member_ids, bundle["archive"]["last_index"], uses_wal=False)
-    return None
+def _has_wal_or_nothing(host: Run, backup: point_in_time.Backup) -> bool:
+    """Returns whether a host has a readable WAL of the backup's cluster, or no part of a member's data."""
+    has_wal = any(point_in_time.is_same_cluster(backup, log) and not log["suffix"] for log in host.logs["logs"])
+    return has_wal or host.observed["host"]["data_dir"]["state"] in (ABSENT, EMPTY, STAGED)
 
 
 def preferring_archive(choice: Choice) -> Choice:
@@ -192,7 +156,7 @@ def archive_text(run: Run, choice: Choice) -> str:
     if choice.bundle is None and choice.candidates[0].uses_wal:
         return ""
     selection = run.source.get("selection")
-    reasons = [selection["reason"]] if selection else []
+    reasons = [selection["reason"]] if selection and selection["reason"] else []
     archive = choice.bundle["archive"] if choice.bundle else None
     sentences = target.archive_sentences(run.options["restore_until"], archive, run.snapshot_contents["time"])
     return _paragraph([*reasons, *sentences])
@@ -237,16 +201,10 @@ def _lost_writes_sentences(choice: Choice, used: Candidate, until: str) -> t.Ite
     """Yields a sentence on the writes that a WAL replay up to `until` loses, if it may lose any."""
     last = choice.last_index
     candidates = [*choice.candidates, *choice.behind]
-    _term, newest = max((candidate.log["last_term"], candidate.log["last_index"]) for candidate in candidates)
     if until != END and any(candidate.committed > last for candidate in candidates):
         yield f"The writes from entry {last + 1} on are lost."
     elif any(candidate.log["in_use"] for candidate in candidates):
         yield "Members are running. The writes that they accept from now on are lost."
-    elif newest > last:
-        yield (
-            f"The entries {last + 1} to {newest} are not known to be committed and are left out. They may include "
-            "the last acknowledged writes."
-        )
     elif not used.uses_wal:
         yield "Any later writes are lost."
 

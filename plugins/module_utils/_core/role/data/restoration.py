@@ -92,9 +92,11 @@ def access_text(run: Run) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
-def _is_interrupted(run: Run) -> bool:
-    """Returns whether an earlier `recover` has set a host's data aside, and has not finished."""
-    return any(host.observed["files"][recovery_marker(host)] and host.observed["set_aside"] for host in run.everywhere)
+def is_interrupted(run: Run) -> bool:
+    """Returns whether an earlier `recover` or `restore` has begun to replace the data, and has not finished."""
+    marked = [host for host in run.everywhere if host.observed["files"][recovery_marker(host)]]
+    # A restore may create its cluster on empty hosts.
+    return any(host.observed["set_aside"] or run.operation.restores_file for host in marked)
 
 
 def _needs_deployment(run: Run) -> bool:
@@ -107,12 +109,12 @@ def is_resumed(run: Run) -> bool:
     """Returns whether this run finishes a `recover` that was interrupted after it had replaced the data."""
     if run.desired["read_only"] or run.recovery["action"] == recovery.RECOVER:
         return False
-    return _is_interrupted(run) and not _needs_deployment(run)
+    return is_interrupted(run) and not _needs_deployment(run)
 
 
 def remaining_work_text(run: Run) -> str:
     """Returns how to finish an interrupted recovery, for a plan that replaces no data. Empty if there is none."""
-    if not _is_interrupted(run):
+    if not is_interrupted(run):
         return ""
     finisher = "quorum.etcd.deploy" if _needs_deployment(run) else "A run with etcd_cluster_recover_from"
     return f"A recovery was interrupted. {finisher} finishes it: the files, the clients and the timers."

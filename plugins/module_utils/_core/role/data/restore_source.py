@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import functools
 import shlex
 import typing as t
 
@@ -25,10 +24,6 @@ from ..run.reachability import connected_hosts
 from ..run.state import Run
 
 CONTROLLER = "controller"
-UNUSED_INCREMENTS = (
-    "The increments beside the backup are not applied, because etcd_cluster_restore_until is not set. To keep their "
-    "writes, set it to end or to a time."
-)
 _HEAD = ("Time (UTC)", "Revision", "Keys", "Location", "etcd_cluster_restore_from")
 _MAX_ROWS = 30
 _CHOOSE = (
@@ -166,20 +161,30 @@ def _backup_row(place: str, backup: ListedBackup) -> tuple[str, ...]:
 
 def directory_text(run: Run, clusters: t.Sequence[Cluster], location: Location) -> str:
     """Returns the listing of a directory's clusters, each with the command that restores its latest state."""
-    return listing_text(clusters, location, functools.partial(_command_for_end, run))
+    return listing_text(
+        clusters, location, lambda source: _command(run, {"restore_from": source, "restore_until": END})
+    )
 
 
-def further_text(run: Run, location: Location) -> str:
-    return f"\nTo restore the latest state:\n    {_command_for_end(run, location.text)}\n"
+def latest_state_text(run: Run, source: t.Mapping[str, str]) -> str:
+    """Returns the command that repeats this run with the variables `source`, and with the user's confirmations."""
+    options = run.options
+    given = {"restore_again": options["restore_again"], "accept": ",".join(options["accept"])}
+    if not run.operation.copies_keys:
+        given["forget"] = options["forget"]
+    return f"\nTo restore the latest state that can be reached:\n    {_command(run, {**given, **source})}\n"
 
 
-def _command_for_end(run: Run, source: str) -> str:
-    """Returns the command that repeats this run for the end of another source, and a comment on what it leaves out."""
+def _command(run: Run, variables: t.Mapping[str, str]) -> str:
+    """Returns the command that repeats this run with those `variables` that are set, and a comment on omissions."""
     repeated = run.options["command_line" if run.operation.copies_keys else "whole_command_line"]
     arguments = ["ansible-playbook", *repeated["arguments"]]
     if run.options.get("restore_keys"):
         arguments += extra_variable("restore_keys", as_variable(run.options["restore_keys"]))
-    command = shlex.join([*arguments, *extra_variable("restore_from", source), *extra_variable("restore_until", END)])
+    for name, value in variables.items():
+        if value:
+            arguments += extra_variable(name, value)
+    command = shlex.join(arguments)
     omitted = ", ".join(repeated["omitted"])
     if omitted:
         return f"{command}\n    # Add these arguments of this run, which may hold secrets: {omitted}"

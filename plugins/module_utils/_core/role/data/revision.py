@@ -32,12 +32,6 @@ def controller_file(run: Run) -> str:
     return backup_dir
 
 
-def in_directory(run: Run) -> list[int]:
-    """Returns the cluster's highest revision in the directory from which it is restored, if it is from one."""
-    selection = run.operation.restores_file and run.source.get("selection")
-    return [selection["last_revision"]] if selection else []
-
-
 def initial_revision(disposal: Disposal, snapshot: int, cluster_id: str, bump: int) -> int:
     """Returns the revision at which the restored cluster `cluster_id` starts, which is above every known revision.
 

@@ -106,7 +106,7 @@ def uninstall_markers(run: Run) -> list[str]:
 
 
 def recovery_marker(run: Run) -> str:
-    """Returns the path of the file that marks an unfinished `recover`.
+    """Returns the path of the file that marks an unfinished `recover` or `restore`.
 
     The file exists from just before the data is replaced until the clients and timers are set up.
     """
@@ -114,8 +114,8 @@ def recovery_marker(run: Run) -> str:
 
 
 def _obsolete_markers(run: Run) -> list[str]:
-    """Returns the marker files of `uninstall` and `recover` that this run deletes. `recover` keeps its own."""
-    if run.operation.uses_survivor:
+    """Returns the marker files that this run deletes. `recover` and `restore` keep their own."""
+    if run.operation.restores:
         return uninstall_markers(run)
     return [*uninstall_markers(run), recovery_marker(run)]
 

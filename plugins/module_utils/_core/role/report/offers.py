@@ -35,13 +35,14 @@ from ..run.state import Run, label
 from .repetition import repeats_run
 
 # The refusals that rule out `recover`. Its others ask for the operator's confirmation, and print the variables for it.
-_AGAINST_RECOVERY = (codes.QUORUM_ALIVE, codes.QUORUM_CAN_RETURN, codes.NO_SURVIVOR)
+_AGAINST_RECOVERY = (codes.QUORUM_ALIVE, codes.QUORUM_CAN_RETURN, codes.NO_SURVIVOR, codes.LATER_WRITES_EXIST)
 
 
 class Planners(t.NamedTuple):
     """The callbacks with which a suggested playbook is tested.
 
-    `ask` runs the named module with the given options in check mode. `read_data` runs etcd_data_dir_info on a host.
+    `ask` runs the named module with the given options in check mode. `read_data` runs etcd_data_dir_info on a host,
+    and adds the known `states` in that host's files.
     """
 
     ask: t.Callable[[str, Data], Result]
@@ -165,12 +166,15 @@ def _objection_to_recovery(run: Run, observation: Observation, offer: Offer, pla
     if observation.failed or observation.skipped:
         return None
     hosts = []
+    states = []
     for result in observation.results:
         data = planners.read_data(run.host_of[result["host"]["name"]])
         if "directory" not in data:
             return None
         hosts.append(recovery_host(result["host"], data["directory"]))
-    answer = planners.ask("etcd_recovery_plan", {"hosts": hosts, "accept": _accepted_codes(offer)})
+        states += data["states"]
+    options = {"hosts": hosts, "known_states": states, "cluster_name": run.options["name"]}
+    answer = planners.ask("etcd_recovery_plan", {**options, "accept": _accepted_codes(offer)})
     objection = objection_in(answer, observation.context)
     if objection and objection.code in _AGAINST_RECOVERY:
         return objection

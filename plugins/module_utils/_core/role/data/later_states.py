@@ -1,0 +1,174 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Applies the rule on later writes to a restore: collects the known states, and tells whose loss is confirmed."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...archive.states import replayed_state
+from ...backup.later_writes import BACKUP, DATABASE, RESTORE_MARGIN, WAL, KnownState, later_states
+from ...backup.point_in_time import END, Choice
+from ...records.snapshots import ArchiveData, LogData
+from ...state.quorum import Quorum
+from ...state.times import unix_time
+from ..run.state import Run
+
+
+def stored_states(run: Run) -> list[KnownState]:
+    """Returns the states in the files on the controller and the hosts, including the members' databases."""
+    selection = None if run.operation.uses_survivor else run.source.get("selection")
+    fields = list(selection["states"]) if selection else []
+    for host in run.everywhere:
+        fields += host.logs["states"]
+    return [KnownState(**state) for state in fields]
+
+
+def known_states(run: Run) -> list[KnownState]:
+    """Returns the stored states, and those of the members' WALs."""
+    return [*stored_states(run), *(_wal_state(host, log) for host, log in _current_logs(run))]
+
+
+def _current_logs(run: Run) -> list[tuple[str, LogData]]:
+    """Returns each WAL that identifies its cluster and was not set aside, with its host."""
+    logs = [(host.host, log) for host in run.everywhere for log in host.logs["logs"]]
+    return [(host, log) for host, log in logs if log["cluster_id"] and not log["suffix"]]
+
+
+def _wal_state(host: str, log: LogData) -> KnownState:
+    return KnownState(
+        kind=WAL,
+        path=log["directory"],
+        cluster_id=log["cluster_id"] or "",
+        member_ids=tuple(filter(None, [log["member_id"], *log["voters"]])),
+        raft_index=max(log["last_index"], log["commit"]),
+        term=log["last_term"],
+        time=log["modified"],
+        host=host,
+    )
+
+
+def located_on(host: str, states: t.Iterable[KnownState], logs: t.Iterable[LogData]) -> list[KnownState]:
+    """Returns a host's states with its name. Its database gets the cluster ID and the time of the member's WAL."""
+    current = next((log for log in logs if not log["suffix"]), None)
+    located = []
+    for state in states:
+        if state.kind == DATABASE and current:
+            located.append(state._replace(host=host, cluster_id=current["cluster_id"] or "", time=current["modified"]))
+        else:
+            located.append(state._replace(host=host))
+    return located
+
+
+def databases_of(run: Run, cluster_id: str) -> list[KnownState]:
+    return [state for state in stored_states(run) if state.kind == DATABASE and state.cluster_id == cluster_id]
+
+
+def backup_state(run: Run) -> KnownState:
+    """Returns the state in the snapshot to restore."""
+    snapshot = run.snapshot["snapshot"]
+    contents = run.snapshot_contents
+    return KnownState(
+        kind=BACKUP,
+        path=snapshot["path"],
+        cluster_id=snapshot["cluster_id"] or "",
+        member_ids=tuple(member["id"] for member in snapshot["members"] or ()),
+        raft_index=contents["raft_index"],
+        term=contents["term"],
+        revision=snapshot["revision"],
+        auth_revision=contents["auth_revision"],
+        time=unix_time(snapshot["taken_at"] or contents["modified"]),
+        origin_text=contents["origin"],
+    )
+
+
+def end_state(run: Run, archive: ArchiveData | None, choice: Choice | None) -> KnownState:
+    """Returns the state to which the increments and any chosen WAL lead from the backup."""
+    state = replayed_state(backup_state(run), archive) if archive else backup_state(run)
+    if choice is None or choice.last_index <= state.raft_index:
+        return state
+    log = choice.candidates[0].log
+    return state._replace(
+        raft_index=choice.last_index, term=log["last_term"], revision=0, auth_revision=0, time=log["modified"]
+    )
+
+
+def lacking_states(run: Run, result: KnownState, is_finished: bool = False) -> list[KnownState]:
+    """Returns the states with writes that the result lacks, and whose loss etcd_cluster_forget does not confirm.
+
+    That variable is needed to replace a member's database. With `end`, it confirms only the loss of other clusters.
+    """
+    known = known_states(run)
+    selection = run.source.get("selection")
+    if selection and selection["label"]:
+        # The user has named the cluster, and so none that has replaced it.
+        known = [state for state in known if not _is_other(state, result)]
+    with_database = {state.host for state in known if state.kind == DATABASE}
+    members = [state for state in known if state.kind in (DATABASE, WAL) and state.host in with_database]
+    if run.options["restore_until"] == END and not is_finished:
+        known = [state for state in known if state.kind != WAL]
+        settled = [state for state in members if _is_other(state, result)]
+    else:
+        settled = [*members, *_already_replaced(stored_states(run))]
+    return later_states(result, known, settled, run.options["name"])
+
+
+def _is_other(state: KnownState, result: KnownState) -> bool:
+    """Returns whether a state is known to be of another cluster than the result."""
+    return bool(state.cluster_id or state.member_ids) and not state.is_same_cluster(result)
+
+
+def _already_replaced(states: t.Iterable[KnownState]) -> t.Iterator[KnownState]:
+    """Yields the states whose loss was confirmed in the restores that have made the members' databases."""
+    for database in (state for state in states if state.kind == DATABASE):
+        for name, index in database.origin.replaces.items():
+            # The name is the ID of a cluster, or of one of its members.
+            yield KnownState(BACKUP, "", name, raft_index=index)
+            yield KnownState(BACKUP, "", "", (name,), index)
+
+
+def _related_states(run: Run) -> list[KnownState]:
+    """Returns the states of the snapshot's cluster, of those that have replaced it, and of the hosts' members."""
+    known = known_states(run)
+    sources = [backup_state(run), *(state for state in known if state.kind in (DATABASE, WAL))]
+    related = [
+        state
+        for state in known
+        if any(state.is_same_cluster(source) or source.is_replaced_by(state) for source in sources)
+        and state.origin.name in ("", run.options["name"])
+    ]
+    return [*sources, *related]
+
+
+def known_revisions(run: Run) -> list[int]:
+    """Returns the revisions that the cluster's clients may have seen, according to its files."""
+    result = backup_state(run)
+    unrecorded = later_states(result, stored_states(run), name=run.options["name"])
+    return [state.revision for state in (*_related_states(run), *unrecorded)]
+
+
+def replaced_clusters(run: Run) -> dict[str, int]:
+    """Returns the clusters that the restored one succeeds, each with the last Raft index that the run knows of.
+
+    A member ID stands for a cluster whose ID is unknown.
+    """
+    indexes = []
+    for state in _related_states(run):
+        indexes += [*state.origin.replaces.items(), (_name_of(state), state.raft_index)]
+    logs = [log for _host, log in _current_logs(run)]
+    for log in logs:
+        running = sum(1 for peer in logs if peer["in_use"] and peer["cluster_id"] == log["cluster_id"])
+        if Quorum(len(log["voters"]), running).holds:
+            # This run replaces whatever they write until they stop.
+            indexes.append((log["cluster_id"] or "", log["last_index"] + RESTORE_MARGIN))
+    if run.operation.uses_survivor:
+        # The members have been stopped and read again since their WALs were described.
+        directories = [host.data_dir["directory"] for host in run.everywhere]
+        indexes += [(directory["cluster_id"], directory["last_index"] or 0) for directory in directories]
+    return dict(sorted((name, index) for name, index in indexes if name))
+
+
+def _name_of(state: KnownState) -> str:
+    return state.cluster_id or min(state.member_ids, default="")

@@ -1,0 +1,38 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Collects the states of a cluster that a machine's backups, increments and member database show."""
+
+from __future__ import annotations
+
+import tempfile
+import typing as t
+
+from ..._core.backup.later_writes import DATABASE, KnownState
+from ..backup.encrypted import NO_IDENTITY
+from ..data.database_file import database_path, read_database
+from ..data.known_state import state_in
+from .bucket_files import BucketFiles
+from .survey import Survey
+
+
+def states_on_host(data_dir: str, directories: t.Iterable[str]) -> list[KnownState]:
+    """Returns the states in these backup directories, and then that of the member's database. Raises OSError."""
+    files = BucketFiles()
+    for directory in directories:
+        files.add_tree(directory, levels=0)
+    # Without an identity, nothing is decrypted into the working directory.
+    states = Survey(files, NO_IDENTITY, tempfile.gettempdir()).states(is_on_host=True)
+    content = read_database(data_dir)
+    # The database that etcd creates in place of a missing one has no members.
+    if content and content.members:
+        states.append(state_in(content, DATABASE, database_path(data_dir)))
+    return states
+
+
+def states_on_controller(backup_dir: str) -> list[KnownState]:
+    """Returns the states in the controller's backups and saved histories. Raises OSError."""
+    if not backup_dir:
+        return []
+    return Survey(BucketFiles().add_tree(backup_dir, levels=1), NO_IDENTITY, tempfile.gettempdir()).states()

@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Collects what the hosts and the controller show of a cluster, and refuses a restore that would lack a write."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._core.backup.later_writes import KnownState, later_writes_refusal, latest_source
+from ...module_utils._core.refusals.refusal import Refusal
+from ...module_utils._core.role.data import later_states, restore_source
+from ...module_utils._core.role.run.state import Run
+from ...module_utils._operations.archive.known_states import states_on_controller
+from .._action import Result
+from .._step import Call, Step
+from .change import data_paths
+
+
+def describe_call(run: Run, *directories: str, **args: object) -> Call:
+    """Returns the call that describes a host's WALs and database, and the backups in its own and other directories."""
+    backup_dirs = list(filter(None, [run.options["backup_host_dir"], *directories]))
+    return Call("member_replay", {**data_paths(run), "backup_dirs": backup_dirs, **args})
+
+
+def states_in(run: Run, described: Result) -> list[Result]:
+    """Returns the fields of the states in a result of `describe_call`. The first host adds those of the controller."""
+    on_host = [KnownState(**fields) for fields in described["states"]]
+    states = later_states.located_on(run.host, on_host, described["logs"])
+    if run.host == run.everywhere[0].host:
+        states += states_on_controller(run.options.get("backup_dir", ""))
+    return [state._asdict() for state in states]
+
+
+def require_complete(step: Step, result: KnownState, again: t.Mapping[str, str] | None = None) -> None:
+    """Refuses a result that lacks writes whose loss is not confirmed, and shows the command for the latest state.
+
+    If an earlier run has already restored that result, `again` has the variables that replace it.
+    """
+    run = step.run
+    later = later_states.lacking_states(run, result, is_finished=bool(again))
+    if not later:
+        return
+    source = latest_source(later, later_states.known_states(run))
+    source = source and {**source, **(again or {})}
+    refusal = later_writes_refusal(later, source, run.options["accept"])
+    if source and not refusal.is_accepted(run.options["accept"]):
+        step.show(restore_source.latest_state_text(run, source))
+    require_accepted(step, refusal)
+
+
+def require_accepted(step: Step, refusal: Refusal | None) -> None:
+    """Ends the step with a refusal, or only warns if the user has accepted it. Does nothing for None."""
+    if refusal is None:
+        return
+    if not refusal.is_accepted(step.run.options["accept"]):
+        step.refuse(refusal)
+    step.warn(f"Accepted {refusal.code}: {refusal.message}.")
