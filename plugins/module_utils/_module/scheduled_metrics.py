@@ -61,3 +61,42 @@ class Metrics(Job):
             # Not a failure: the other metrics matter most while the cluster is down.
             self.warnings.append(f"The alarms are unknown: {error_text(error)}")
             return None
+
+
+def _job_status(timer: str, config: str) -> Settings:
+    """Returns the state of a job's timer and its last result, or an `error` if its files cannot be read."""
+    try:
+        return find_schedule(run_program, timer, read_settings(config)["directory"])
+    except (OSError, ValueError, KeyError) as error:
+        return {"error": error_text(error), "active": False, "late": False}
+
+
+def _last_success_times(jobs: t.Mapping[str, Settings]) -> dict[str, float]:
+    """Returns the Unix time of the last success of each job and of the restore rehearsal, if they have had one."""
+    backup = jobs.get(BACKUP, {})
+    newest_backup = backup.get("newest") or {}
+    times = {
+        BACKUP: _parse_timestamp(newest_backup.get("taken_at")),
+        "rehearsal": _parse_timestamp(backup.get("rehearsed", {}).get("at")),
+        ARCHIVE: jobs.get(ARCHIVE, {}).get("succeeded_at"),
+        MAINTAIN: jobs.get(MAINTAIN, {}).get("succeeded_at"),
+    }
+    return {name: seconds for name, seconds in times.items() if seconds}
+
+
+def _parse_timestamp(text: str | None) -> int | None:
+    if not text:
+        return None
+    return calendar.timegm(time.strptime(text, "%Y-%m-%dT%H:%M:%SZ"))
+
+
+def _certificate_expiries(path: str) -> list[tuple[str, bool, float]]:
+    """Returns (path, is a CA, expiry time) for each certificate in a file. An unusable file has the expiry time 0."""
+    try:
+        expiries = [
+            (path, certificate.is_ca, float(certificate.not_after))
+            for certificate in read_certificates(read_bytes(path))
+        ]
+    except (OSError, InvalidCertificate):
+        expiries = []
+    return expiries or [(path, False, 0)]
