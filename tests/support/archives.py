@@ -12,7 +12,10 @@ from typing import Any
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.selection import Wanted
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import hex_id
 from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_jobs
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.collect import Request, collect
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bucket_files import BucketFiles
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.chain import Request
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.collect import collect
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.found_increments import FoundIncrements
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.encrypted import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import read_last_run
@@ -40,6 +43,7 @@ class ArchivingHost:
             "offsite_command": ["cp", "{path}", f"{self.offsite}/{{name}}"],
             "offsite_timeout": 0,
             "recipients": [],
+            "data_dir": str(data_dir),
             **settings,
         }
 
@@ -82,12 +86,14 @@ class ArchivingHost:
 
 
 def collect_for(backup: Path, bundle: Path, until: str = "end", identity: Path | None = None) -> dict[str, Any]:
-    """Bundles the increments beside a plain backup, and returns the description of the archive."""
+    """Bundles the increments in and below the directory of a plain backup, and describes the archive."""
     member_ids = [hex_id(member.member_id) for member in read_snapshot(str(backup)).members or ()]
     request = Request(str(backup), str(backup.parent), Wanted(backup.name, member_ids, "", 0), until, False)
     key = Identity(str(identity), lambda path: Path(path).read_text()) if identity else None
     bundle.unlink(missing_ok=True)
-    return dict(collect(request, str(bundle), key)[0])
+    series = BucketFiles().add_tree(str(backup.parent)).increments
+    paths = [file.found(stem) for stem, files in series.items() for file in files]
+    return dict(collect(FoundIncrements(paths, str(bundle), key), request, str(bundle))[0])
 
 
 def archived_option(archive: dict[str, Any], bundle: Path) -> dict[str, Any]:

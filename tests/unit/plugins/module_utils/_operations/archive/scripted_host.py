@@ -10,8 +10,11 @@ import os
 import shutil
 import struct
 import time
+import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import BackupName
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_content import ORIGIN_KEY
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import InitialMember
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import decode, encode
 from ansible_collections.quorum.etcd.plugins.module_utils._module import job, scheduled_archive, scheduled_backup
@@ -48,19 +51,32 @@ def values_in(entries):
     return entries.replace(LOGIN, "").replace(PASSWORD, "")
 
 
-def database(entries, term=TERM, size=1):
+class Lineage(t.NamedTuple):
+    """What tells a cluster apart: its ID, the first of its consecutive member IDs, and the record of its restore."""
+
+    cluster_id: int = 2
+    first_member: int = 1
+    origin: str = ""
+
+
+ORIGINAL = Lineage()
+
+
+def database(entries, term=TERM, size=1, lineage=ORIGINAL):
     meta = [(b"consistent_index", struct.pack(">Q", len(entries))), (b"term", struct.pack(">Q", term))]
+    if lineage.origin:
+        meta.insert(1, (ORIGIN_KEY, lineage.origin.encode()))
     keys = [put_record(revision, value=value.encode()) for revision, value in enumerate(values_in(entries), 2)]
     members = [
-        (b"%d" % number, InitialMember(number, f"n{number}", (f"http://127.0.0.1:{number}",)).record.encode())
-        for number in range(1, size + 1)
+        (b"%x" % number, InitialMember(number, f"n{number}", (f"http://127.0.0.1:{number}",)).record.encode())
+        for number in range(lineage.first_member, lineage.first_member + size)
     ]
     return DatabaseTree({"key": keys, "members": members, "members_removed": [], "meta": meta}).content
 
 
 class MemberLog(LogBytes):
-    def __init__(self, member_id):
-        self._metadata = encode("Metadata", {"NodeID": member_id, "ClusterID": 2})
+    def __init__(self, member_id, cluster_id=ORIGINAL.cluster_id):
+        self._metadata = encode("Metadata", {"NodeID": member_id, "ClusterID": cluster_id})
         super().__init__()
 
     def _record(self, kind, data):
@@ -70,10 +86,13 @@ class MemberLog(LogBytes):
 class ScriptedHost(ArchivingHost):
     """It starts with the entries `ab`. Ten seconds pass before each job. Its cluster has `size` members."""
 
-    def __init__(self, folder, monkeypatch, entries="ab", member_id=1, size=1, **settings):
+    def __init__(self, folder, monkeypatch, entries="ab", member_id=1, size=1, lineage=ORIGINAL, **settings):
         super().__init__(folder, {"endpoints": ["http://127.0.0.1:1"]}, folder / "data", **settings)
         self.member_id = member_id
         self.size = size
+        self.lineage = lineage
+        # Releases up to 0.7.0 named a backup only after its time.
+        self.has_old_names = False
         self.now = START
         self.uptime = 0
         self.has_quorum = True
@@ -89,6 +108,10 @@ class ScriptedHost(ArchivingHost):
         self._monkeypatch = monkeypatch
         self._patch_jobs()
 
+    @property
+    def cluster_id(self):
+        return f"{self.lineage.cluster_id:x}"
+
     def _patch_jobs(self):
         monkeypatch = self._monkeypatch
         monkeypatch.setattr(time, "time", lambda: self.now)
@@ -97,10 +120,10 @@ class ScriptedHost(ArchivingHost):
         monkeypatch.setattr(job.Job, "limit_time", lambda *_seconds: None)
         monkeypatch.setattr(scheduled_archive, "query_commit", self._commit)
         monkeypatch.setattr(scheduled_archive, "query_version", lambda _pool: self.version)
-        monkeypatch.setattr(scheduled_backup.Backup, "_take_snapshot", lambda backup_job: self._take(backup_job.result))
+        monkeypatch.setattr(scheduled_backup.Backup, "_take_snapshot", lambda backup_job: self._take(backup_job))
 
     def create_cluster(self, entries):
-        self.log = MemberLog(self.member_id)
+        self.log = MemberLog(self.member_id, self.lineage.cluster_id)
         self.entries = ""
         self._first_indexes = {0: 0}
         self.write(entries)
@@ -151,7 +174,7 @@ class ScriptedHost(ArchivingHost):
             path.unlink()
         for number, index in self._first_indexes.items():
             (self.wal_dir / f"{number:016x}-{index:016x}.wal").write_bytes(self.log.segments[number] + bytes(1024))
-        (self.data_dir / "member/snap/db").write_bytes(database(self.entries, self.term, self.size))
+        (self.data_dir / "member/snap/db").write_bytes(database(self.entries, self.term, self.size, self.lineage))
 
     def save(self, *batches, exit_code=0):
         """Runs the archive after each batch of values, and returns its last status."""
@@ -180,13 +203,23 @@ class ScriptedHost(ArchivingHost):
     def _commit(self, _pool):
         if not self.has_quorum:
             raise EtcdError("timeout", "no leader")
-        return capture.Commit("2", self.term, len(self.entries), self.now, len(values_in(self.entries)) + 1)
+        return capture.Commit(self.cluster_id, self.term, len(self.entries), self.now, len(values_in(self.entries)) + 1)
 
-    def _take(self, status):
-        status["etcd_version"] = self.version or "3.6.1"
+    def _take(self, backup_job):
+        backup_job.result["etcd_version"] = self.version or "3.6.1"
         path = self.backups / "etcd-backup.db"
-        path.write_bytes(database(self.entries[: len(self.entries) - self.backup_lag], self.term, self.size))
+        path.write_bytes(
+            database(self.entries[: len(self.entries) - self.backup_lag], self.term, self.size, self.lineage)
+        )
         append_checksum(str(path))
         os.utime(path, (self.now, self.now))
-        snapshot = read_snapshot(str(path))._replace(cluster_id="2", taken_at=time_text(self.now))
-        return store_snapshot(snapshot, str(self.backups))
+        snapshot = read_snapshot(str(path))._replace(
+            cluster_id=self.cluster_id,
+            member=f"n{self.member_id}",
+            taken_at=time_text(self.now),
+            is_stale=not self.has_quorum,
+        )
+        if self.has_old_names:
+            name = BackupName(snapshot.taken_at.replace(":", "-"))
+            return store_snapshot(snapshot._replace(is_stale=None), str(self.backups), name=name)
+        return backup_job._store(snapshot)
