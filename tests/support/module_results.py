@@ -47,6 +47,7 @@ ARCHIVE = {
     "fork": "",
     "is_ambiguous": False,
 }
+NO_LOGS = {"logs": [], "states": [], "earlier": {"records": [], "saved": [], "initial_revision": None}}
 _COMPARED = {"changed": False, "difference": "", "gap": "", "history": {"compacted": 0, "records": [], "creation": ""}}
 PLANNED_WRITES = "/staging/keys/etcd-backup.db"
 _KEYS = {"outcomes": {}, "conflicts": []}
@@ -77,7 +78,7 @@ WRITTEN = {
     "member_keys saved": {"changed": False},
     "member_keys searched": {"changed": False, "found": EMPTY_HISTORY},
     "member_keys written": {**_KEYS, "changed": True, "has_stayed": True},
-    "member_replay": {"changed": False, "logs": [], "earlier": {"records": [], "saved": [], "initial_revision": None}},
+    "member_replay": {"changed": False, **NO_LOGS},
     "member_replay applied": {"changed": False, "staged": REPLAYED, "verified_index": 20, **_DESCRIBED},
     "member_replay collected": {"changed": False, "archive": ARCHIVE, "staged": BUNDLE},
     "member_replay received": {"changed": False, "staged": BUNDLE},

@@ -36,6 +36,7 @@ PURE = {
     "collections",
     "dataclasses",
     "ast",
+    "base64",
     "binascii",
     "bisect",
     "difflib",
@@ -52,6 +53,7 @@ PURE = {
     "string",
     "struct",
     "textwrap",
+    "types",
     "typing",
     "unicodedata",
 }

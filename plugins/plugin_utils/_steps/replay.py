@@ -95,12 +95,12 @@ def _check_finished(step: Step, cluster_id: str) -> None:
     run = step.run
     if restoration.is_interrupted(run):
         return
-    databases = later_states.databases_of(run, cluster_id)
-    step.require(earlier_restores.check_unchanged(run, cluster_id, databases))
-    # The origin says how far the files reached at that time.
-    if run.options["restore_until"] in ("", END) and any(database.origin.cluster_id for database in databases):
-        again = earlier_restores.again_variables(run, cluster_id)
-        later_writes.require_complete(step, later_states.backup_state(run), again)
+    step.require(earlier_restores.check_unchanged(run, cluster_id, later_states.databases_of(run, cluster_id)))
+    if run.options["restore_until"] in ("", END):
+        backup = later_states.backup_state(run)
+        last_index = earlier_restores.replayed_index(run, cluster_id)
+        result = backup._replace(raft_index=last_index, revision=0) if last_index > backup.raft_index else backup
+        later_writes.require_complete(step, result, earlier_restores.again_variables(run, cluster_id))
 
 
 def _expected_root_login(step: Step, choice: Choice) -> str:

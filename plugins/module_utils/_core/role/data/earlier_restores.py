@@ -71,6 +71,12 @@ def is_finished(run: Run, cluster_id: str) -> bool:
     return cluster_id in _started_clusters(run)
 
 
+def replayed_index(run: Run, cluster_id: str) -> int:
+    """Returns the last entry that the restore of this cluster has replayed, or 0 if that is not recorded."""
+    records = [record for host in run.everywhere for record in host.logs["earlier"]["records"]]
+    return max((record["last_index"] for record in records if record["cluster_id"] == cluster_id), default=0)
+
+
 def again_variables(run: Run, cluster_id: str) -> dict[str, str]:
     """Returns the variables with which a restore replaces the cluster that the same command has made."""
     return {"restore_again": f"after-{cluster_id}", "forget": run.options["name"]}

@@ -27,7 +27,9 @@ TOLERATED = {
     # They report what they cannot read, or a later task does.
     **dict.fromkeys(("reports.query", "reports.compare", "uninstall.query", "identity.verify", SUMMARY), (INFO,)),
     "reports.try_handshakes": ("etcd_served_certificate",),
-    "diagnosis.status": ("member_data", "etcd_cluster_plan", "etcd_data_dir_info", "etcd_recovery_plan"),
+    "diagnosis.status": (
+        *("member_data", "member_replay", "etcd_cluster_plan", "etcd_data_dir_info", "etcd_recovery_plan"),
+    ),
     "diagnosis.check": ("etcd_cluster_plan",),
     "drift.compare_host": (INSPECTION, "slurp"),
     **dict.fromkeys(

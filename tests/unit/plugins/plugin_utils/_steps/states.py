@@ -3,13 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """States of a run that the tests of several step files need."""
 
+import copy
 import hashlib
 from pathlib import Path
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
 
-from tests.support.module_results import default_result
+from tests.support.module_results import NO_LOGS, default_result
 from tests.unit.plugins.module_utils._core.backup.test_point_in_time import log
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move
@@ -73,7 +75,9 @@ def restoring(entry_point="restore", root_login="current", **options):
     run.shared["snapshot"].update(
         file=snapshot["path"], raft_index=8, database_size=968, notes="", host="", is_encrypted=False, replay=None
     )
-    run.shared["snapshot"].update(on_host=None, modified="2001-02-03T04:05:06Z")
+    run.shared["snapshot"].update(on_host=None, modified="2001-02-03T04:05:06Z", term=2, auth_revision=0, origin="")
+    for host in HOSTS:
+        run.of[host]["logs"] = copy.deepcopy(NO_LOGS)
     run.plan.update(restore=["n1", "n2", "n3"], disposal=planned_disposal(disposal.REPLACED))
     run.moves(*(move("restore", number) for number in (1, 2, 3)))
     return run
@@ -90,8 +94,14 @@ def with_backup(run, host=""):
 
 def with_logs(run, ends=(20, 20, 20), **fields):
     for number, (host, end) in enumerate(zip(HOSTS, ends, strict=True), 1):
-        run.of[host]["logs"] = {
-            "logs": [log(number, end, **{"commit": end, **fields})],
-            "earlier": {"records": [], "saved": [], "initial_revision": None},
-        }
+        run.of[host]["logs"] = {**copy.deepcopy(NO_LOGS), "logs": [log(number, end, **{"commit": end, **fields})]}
+    return run
+
+
+def with_state(run, host, kind, raft_index, revision=0, cluster_id="c1", **fields):
+    """A file on this host, or on the controller for "", shows the cluster at this entry."""
+    defaults = {"path": f"/{kind}-{raft_index}", "member_ids": (), "term": 3, "host": host}
+    position = {"raft_index": raft_index, "revision": revision}
+    state = KnownState(kind, cluster_id=cluster_id, **{**defaults, **position, **fields})
+    run.of[host or HOSTS[0]]["logs"]["states"].append(state._asdict())
     return run

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
-from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import increments
 
 from tests.support.module_results import ARCHIVE, BUNDLE
 from tests.support.next_steps import step_of
@@ -16,6 +15,7 @@ from tests.unit.plugins.module_utils._core.role.data.test_key_restore import out
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
+from tests.unit.plugins.plugin_utils._steps.states import with_state
 from tests.unit.plugins.plugin_utils._steps.test_replay import GAP, replaying
 from tests.unit.plugins.plugin_utils._steps.test_restore_keys import selecting
 
@@ -32,14 +32,18 @@ def without_data(run):
 
 
 @pytest.fixture
-def step_with(monkeypatch):
+def step_with():
     """Runs a step with these fields in the archive. `answers` are those of member_replay, by state."""
 
     def run_step(run, fields=None, name="replay.apply", **answers):
         archive = {**ARCHIVE, **(fields or {})}
-        run.shared["snapshot"]["has_increments"] = True
+        source = run.shared["snapshot"]
+        if source["host"]:
+            with_state(run, source["host"], "increment", archive["last_index"])
+        else:
+            bundle = {"archive": archive, "file": "/bundle", "copies": []}
+            source["selection"] = {"bundle": bundle, "reason": "", "is_directory": False, "label": "", "states": []}
         run.shared["snapshot"]["snapshot"]["taken_at"] = utc_text(1000)
-        monkeypatch.setattr(increments, "collect", lambda *_arguments: (archive, ["a directory is unreadable"]))
         answers["collected"] = {"archive": archive}
         return play(
             name,
@@ -89,12 +93,11 @@ def test_deletions_are_searched_in_the_archive_and_in_a_wal_that_has_more(step_w
     assert args["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
 
 
-@pytest.mark.parametrize("later_backup", ["", "tuesday"])
 @pytest.mark.parametrize(
     ("until", "end", "reachable"), [("end", 9, 15), ("16", 9, 15), ("end", 17, 17), (utc_text(3000), 9, 15)]
 )
-def test_gap_is_refused_with_the_last_reachable_entry(step_with, until, end, reachable, later_backup):
-    step = step_with(replaying(until, [end] * 3), {**WITH_GAP, "later_backup": later_backup})
+def test_gap_is_refused_with_the_last_reachable_entry(step_with, until, end, reachable):
+    step = step_with(replaying(until, [end] * 3), WITH_GAP)
 
     assert (step.outcome, step.calls) == ("wal_incomplete", [])
     assert f"-e etcd_cluster_restore_until={reachable}" in step_of(step.result)
@@ -107,11 +110,14 @@ def test_undecided_fork_is_refused_without_an_entry_to_restore(step_with):
     assert "restore_until" not in step_of(step.result)
 
 
-def test_abandoned_history_is_named_in_a_warning(step_with):
-    step = step_with(without_data(replaying()), {"fork": "monday.increment"})
+@pytest.mark.parametrize(
+    ("until", "accept", "outcome"),
+    [("end", [], "later_writes_exist"), ("end", ["later_writes_exist"], "ok"), ("15", [], "ok")],
+)
+def test_abandoned_history_is_lost_only_by_choice(step_with, until, accept, outcome):
+    step = step_with(without_data(replaying(until, options={"accept": accept})), {"fork": "monday.increment"})
 
-    assert applied(step) == (15, False)
-    assert any("monday.increment" in warning for warning in step.result["warnings"])
+    assert (step.outcome, "monday.increment" in str(step.result)) == (outcome, True)
 
 
 def test_end_of_the_archive_is_offered_if_no_wal_continues_it(step_with):
@@ -170,12 +176,14 @@ def test_increments_go_to_the_host_with_the_longest_wal(step_with):
     assert (received.args["src"], received.args["sha256"]) == (fetched.args["dest"], ARCHIVE["sha256"])
 
 
-@pytest.mark.parametrize(("until", "outcome"), [("end", "wal_incomplete"), ("", "ok")])
-def test_encrypted_increments_on_a_host_prevent_only_a_replay(step_with, until, outcome):
-    run = replaying(until, check_mode=True)
+@pytest.mark.parametrize(("end", "outcome"), [(12, "later_writes_exist"), (20, "ok")])
+def test_increments_beside_an_encrypted_backup_on_a_host_are_only_evidence(step_with, end, outcome):
+    run = replaying(ends=[end] * 3)
     run.shared["snapshot"]["host"] = "h2"
 
-    assert step_with(run).outcome == outcome
+    step = step_with(run)
+
+    assert (step.outcome, step.all("member_replay collected")) == (outcome, [])
 
 
 @pytest.mark.parametrize(("version", "outcome"), [("3.6.16", "ok"), (None, "binary_unavailable")])

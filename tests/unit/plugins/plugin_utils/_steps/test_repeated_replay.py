@@ -10,14 +10,17 @@ import json
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.files import recovery_marker
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_cluster_id
 
 from tests.support.accepted_codes import all_codes_but
-from tests.support.module_results import ARCHIVE, merged, refused
+from tests.support.module_results import merged, refused
+from tests.support.next_steps import step_of
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
-from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
+from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT, with_state
 from tests.unit.plugins.plugin_utils._steps.test_replay import replaying, replays
 from tests.unit.plugins.plugin_utils._steps.test_restore import COPY, ROOM, STAGED
 
@@ -27,17 +30,19 @@ ORIGIN = {"sha256": "backup", "until": "end"}
 SAVED = "/var/backups/etcd/result.db"
 
 
-def restored(evidence="records", origin=ORIGIN, unfinished=False, **options):
+def restored(evidence="records", origin=ORIGIN, unfinished=False, until="end", **options):
     """Returns a run whose hosts were restored from RESULT. Only h2 has `evidence` of that."""
-    run = replaying(options={"restore_again": "label", **options}, holder="h1", suffix="-before-restore-1")
-    run.shared["snapshot"]["snapshot"]["sha256"] = ORIGIN["sha256"]
+    run = replaying(until, options={"restore_again": "label", **options}, holder="h1", suffix="-before-restore-1")
+    run.shared["snapshot"]["snapshot"]["sha256"] = ORIGIN["sha256"] if until else RESULT
     cluster_id = restored_cluster_id(run.context(snapshot={"snapshot": {"sha256": RESULT}}))
     for host in HOSTS:
         run.host(host)["data_dir"]["cluster_id"] = cluster_id
         run.host(host).update(running=not unfinished, past={"unfinished": unfinished})
     earlier(run)["initial_revision"] = 2 * 10**9 + RESULT_REVISION
+    with_state(run, "h1", "database", 3 * 10**9, earlier(run)["initial_revision"], cluster_id)
     if evidence:
         earlier(run)[evidence] = [{"cluster_id": cluster_id, "path": SAVED, "sha256": RESULT, "replay": origin}]
+        earlier(run)[evidence][0]["last_index"] = 0
     return run
 
 
@@ -68,13 +73,40 @@ def test_a_finished_restore_is_recognized_without_any_file(evidence):
 
 @pytest.mark.parametrize(
     ("last_index", "accept", "outcome"),
-    [(15, [], "ok"), (0, [], "ok"), (14, [], "later_writes_exist"), (14, ["later_writes_exist"], "ok")],
+    [(15, [], "ok"), (0, [], "later_writes_exist"), (14, [], "later_writes_exist"), (14, ["later_writes_exist"], "ok")],
 )
 def test_a_finished_restore_is_not_done_if_its_directory_has_grown(last_index, accept, outcome):
     run = restored(accept=accept)
     earlier(run)["records"][0]["last_index"] = last_index
-    run.shared["snapshot"]["selection"] = {"bundle": {"archive": ARCHIVE}}
-    assert apply(run).outcome == outcome
+    with_state(run, "", "increment", 15, restore_from="/download")
+    step = apply(run)
+    assert step.outcome == outcome
+    assert ("etcd_cluster_restore_again=after-" in "".join(step.shown)) == (outcome != "ok")
+
+
+@pytest.mark.parametrize("until", ["", "end", "15"])
+@pytest.mark.parametrize(
+    ("writes", "revoking", "is_marked", "is_refused"),
+    [(0, 0, False, False), (1, 0, False, True), (2, 2, False, False), (3, 2, False, True), (1, 0, True, False)],
+)
+def test_a_finished_restore_is_refused_once_its_cluster_has_changed(until, writes, revoking, is_marked, is_refused):
+    run = restored(origin={**ORIGIN, "until": until}, until=until, accept=["already_restored"])
+    (database,) = [state for state in run.of["h1"]["logs"]["states"] if state["cluster_id"] != "c1"]
+    database["revision"] += writes
+    database["origin_text"] = Origin(database["cluster_id"], revoking_revisions=revoking).text
+    run.observed("h3")["files"][recovery_marker(run.context())] = "checksum" if is_marked else None
+
+    step = apply(run)
+
+    assert (step.outcome == "already_restored", bool(step.result.get("failed"))) == (is_refused, is_refused)
+    if is_refused:
+        again = f"-e etcd_cluster_restore_again=after-{database['cluster_id']} -e etcd_cluster_forget=etcd"
+        assert again in step_of(step.result)
+
+
+def test_an_interrupted_restore_without_a_target_is_finished_whatever_it_lacks():
+    run = with_state(restored(until="", unfinished=True), "", "increment", 15)
+    assert apply(run).outcome == "idle"
 
 
 def test_a_result_that_has_taken_the_place_of_its_backup_is_not_replayed():

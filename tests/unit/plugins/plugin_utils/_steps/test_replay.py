@@ -15,7 +15,15 @@ from tests.unit.plugins.module_utils._core.role.data.test_deletions import DELET
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
-from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SHA256, SNAPSHOT, restoring, with_backup, with_logs
+from tests.unit.plugins.plugin_utils._steps.states import (
+    ON_HOST,
+    SHA256,
+    SNAPSHOT,
+    restoring,
+    with_backup,
+    with_logs,
+    with_state,
+)
 
 GAP = refused("wal_incomplete")
 # A write that the sample snapshot lacks.
@@ -25,7 +33,10 @@ STORED = {"index": 12, "term": 3, "revision": 7, "compacted": 0, "leases": "l", 
 
 def replaying(until="end", ends=(20, 20, 20), check_mode=False, options=None, holder="", **fields):
     run = restoring(restore_from=ON_HOST, restore_until=until, check_mode=check_mode, **(options or {}))
-    return with_logs(with_backup(run, holder), ends, **fields)
+    with_logs(with_backup(run, holder), ends, **fields)
+    for host in HOSTS if not until else ():
+        with_state(run, host, "database", 8, cluster_id=fields.get("cluster_id", "c1"))
+    return run
 
 
 def replays(**by_host):
@@ -39,10 +50,13 @@ def apply(run, **by_host):
     return play("replay.apply", run.context(), member_replay=replays(**by_host), member_backups=serving())
 
 
-@pytest.mark.parametrize("until", ["", "end"])
-def test_earlier_wals_and_results_are_read_only_for_a_replay(until):
-    (call,) = play("replay.read_logs", replaying(until).context()).calls
-    assert (call.args["with_earlier"], "restores" in call.args) == (bool(until), bool(until))
+@pytest.mark.parametrize(
+    ("until", "state", "is_read"), [("", "data", False), ("end", "data", True), ("", "staged", True)]
+)
+def test_earlier_wals_are_read_only_for_a_replay_or_an_interrupted_restore(until, state, is_read):
+    run = replaying(until)
+    run.host("h1")["data_dir"]["state"] = state
+    assert play("replay.read_logs", run.context()).args("member_replay")["with_earlier"] is is_read
 
 
 def test_the_replay_describes_its_result_and_hides_the_hash_of_the_root_password():
@@ -68,7 +82,9 @@ def test_check_mode_prints_the_command_that_undoes_a_deletion(until, states):
     assert "-e etcd_cluster_restore_until=14" in step.result["notes"]
 
 
-@pytest.mark.parametrize(("taken_at", "expected"), [("Monday", "Monday"), (None, "2001-02-03T04:05:06Z")])
+@pytest.mark.parametrize(
+    ("taken_at", "expected"), [("2002-01-01T00:00:00Z", "2002-01-01T00:00:00Z"), (None, "2001-02-03T04:05:06Z")]
+)
 def test_the_result_has_the_time_of_the_backup(taken_at, expected):
     run = replaying()
     run.shared["snapshot"]["snapshot"]["taken_at"] = taken_at
@@ -172,7 +188,7 @@ def test_a_wal_that_ends_earlier_is_offered_but_not_used():
 
 @pytest.mark.parametrize(("until", "outcome"), [("end", "server_error"), ("", "ok")])
 def test_an_error_is_not_reported_as_a_gap(until, outcome):
-    step = apply(replaying(until), h1=GAP, h2=error("server_error"), h3=GAP)
+    step = apply(replaying(until, check_mode=not until), h1=GAP, h2=error("server_error"), h3=GAP)
     text = step.result["msg" if until else "notes"]
     assert (step.outcome, "server_error" in text, "wal_incomplete" in text) == (outcome, True, False)
 
@@ -201,7 +217,7 @@ def test_only_check_mode_can_do_without_a_binary(check_mode, outcome):
 
 
 @pytest.mark.parametrize(
-    ("fields", "words"), [({"in_use": True}, "running"), ({"commit": 18, "voters": []}, "19 to 20"), ({}, "entry 20.")]
+    ("fields", "words"), [({"in_use": True}, "running"), ({"commit": 18}, "entry 20."), ({}, "entry 20.")]
 )
 def test_the_plan_says_what_end_can_lose(fields, words):
     step = apply(replaying(**fields))
@@ -214,6 +230,7 @@ def test_the_logs_and_the_earlier_restores_are_read_from_the_paths_of_the_member
     assert step.args("member_replay") == {
         "data_dir": "/data",
         "wal_dir": "/logs/wal",
+        "backup_dirs": ["/saved"],
         "with_earlier": True,
         "restores": {
             "backup_dir": "/saved",

@@ -10,9 +10,9 @@ import shlex
 import tempfile
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import revision
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import later_states
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
-from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import increments, replay, restore_source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import replay, restore_source
 
 from tests.support.next_steps import step_of
 from tests.unit.plugins.module_utils._core.role.data.test_deletions import DELETION
@@ -93,9 +93,8 @@ def test_each_cluster_gets_its_own_command(bucket):
     assert verify(sources[1], restore_until="end")[1].result["raft_index"] == 3
 
 
-def test_selected_backup_and_increments_are_replayed_without_another_search(bucket, monkeypatch):
+def test_selected_backup_and_increments_are_replayed_without_another_search(bucket):
     damage(bucket.backups("n1")[-1])
-    monkeypatch.delattr(increments, "collect")
     step = continue_with("replay.apply", bucket.root, restore_until="end")
 
     args = step.args("member_replay applied")
@@ -109,7 +108,7 @@ def test_new_cluster_starts_above_every_revision_in_the_directory(bucket):
     run, step = verify(bucket.root, restore_until="4")
     run.shared["snapshot"] = step.result
 
-    assert revision.in_directory(run.context()) == [10**9 + 10]
+    assert max(later_states.known_revisions(on_new_hosts(run).context())) == 10**9 + 10
 
 
 def test_list_of_deletions_keeps_the_directory_in_its_commands(bucket):
@@ -129,13 +128,10 @@ def test_directory_is_not_looked_for_on_the_hosts(bucket):
     assert (step.outcome, step.all("member_backups")) == ("host_unreachable", [])
 
 
-@pytest.mark.parametrize(("module", "name"), [(restore_source, "Bucket"), (increments, "further_than")])
-def test_full_disk_on_the_controller_is_refused(bucket, monkeypatch, module, name):
-    monkeypatch.setattr(module, name, lambda *_arguments: os.mkdir("/proc/none"))
-    if module is increments:
-        step = continue_with("replay.apply", bucket.backups("n1")[-1], restore_until="end")
-    else:
-        _run, step = verify(bucket.root, restore_until="end")
+@pytest.mark.parametrize("is_named", [False, True])
+def test_full_disk_on_the_controller_is_refused(bucket, monkeypatch, is_named):
+    monkeypatch.setattr(restore_source, "Bucket", lambda *_arguments, **_keywords: os.mkdir("/proc/none"))
+    _run, step = verify(bucket.backups("n1")[-1] if is_named else bucket.root, restore_until="end")
 
     assert step.outcome == "path_unusable"
 
@@ -147,15 +143,17 @@ def test_full_disk_on_the_controller_is_refused(bucket, monkeypatch, module, nam
         ("n1", {"accept": ["later_writes_exist"]}, "ok", 1),
         ("n1", {"restore_until": "6"}, "ok", 0),
         ("n2", {}, "ok", 0),
+        ("n2", {"restore_until": ""}, "later_writes_exist", 0),
+        ("n2", {"restore_until": "", "accept": ["later_writes_exist"]}, "idle", 1),
     ],
 )
-def test_end_of_one_host_is_not_taken_for_that_of_the_cluster(bucket, host, options, outcome, warnings):
+def test_a_named_backup_is_not_taken_for_the_latest_state(bucket, host, options, outcome, warnings):
     step = continue_with("replay.apply", bucket.backups(host)[-1], **{"restore_until": "end", **options})
 
     assert (step.outcome, len(step.warnings)) == (outcome, warnings)
-    if outcome != "ok":
+    if outcome == "later_writes_exist":
         (command,) = commands_in("\n".join(step.shown))
-        assert f"etcd_cluster_restore_from={bucket.root}" in command
+        assert f"etcd_cluster_restore_from={bucket.root}@2" in command
 
 
 @pytest.mark.parametrize("has_neighbors", [False, True])

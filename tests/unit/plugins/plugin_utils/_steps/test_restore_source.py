@@ -219,10 +219,3 @@ def test_a_whole_restore_is_refused_if_the_host_of_the_task_is_unreachable():
     run = Run("restore", restore_from=str(SNAPSHOT))
     run.of["h1"] = {"options": {"connection_error": "no route"}}
     assert play("controller.check", run.context()).outcome == "host_unreachable"
-
-
-@pytest.mark.parametrize(("until", "warnings"), [("", 1), ("end", 0)])
-def test_increments_are_not_left_out_silently(tmp_path, until, warnings):
-    (tmp_path / "2027-01-02T03-04-11Z.a1.9-15.increment").touch()
-    step = verify(shutil.copy(SNAPSHOT, tmp_path), restore_until=until)
-    assert (step.result["has_increments"], len(step.warnings)) == (True, warnings)

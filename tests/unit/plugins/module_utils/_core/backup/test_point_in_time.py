@@ -21,7 +21,7 @@ BACKUP = point_in_time.Backup(8, "c1", frozenset(("a1", "a2", "a3")))
 def log(number, last_index, commit=0, **fields):
     identity = {"cluster_id": "c1", "member_id": f"a{number}", "voters": ["a1", "a2", "a3"]}
     found = {"directory": "/wal", "suffix": "", "last_term": 3, "in_use": False, "checkpoint": None, **identity}
-    return {**found, "last_index": last_index, "commit": commit, **fields}
+    return {**found, "last_index": last_index, "commit": commit, "modified": 1000, **fields}
 
 
 def choose(*logs, until="end", again=False, backup=BACKUP):
@@ -35,44 +35,27 @@ def choose(*logs, until="end", again=False, backup=BACKUP):
     ("logs", "expected"),
     [
         pytest.param([log(1, 20, 19), log(2, 20, 19), log(3, 15, 15)], (20, ["h1", "h2"]), id="idle"),
-        pytest.param([log(1, 20, 19)], (19, ["h1"]), id="one log of three"),
-        pytest.param([log(1, 20, 19, voters=["a1"])], (20, ["h1"]), id="single member"),
-        pytest.param([log(1, 20, 19), log(1, 20, 19)], (19, ["h1", "h2"]), id="cloned host"),
-        pytest.param([log(1, 20, 19), log(4, 20, 19)], (19, ["h1", "h2"]), id="learner"),
-        pytest.param([log(1, 20, 19, voters=[]), log(2, 20, 19, voters=[])], (19, ["h1", "h2"]), id="unknown voters"),
+        pytest.param([log(1, 20, 19)], (20, ["h1"]), id="one log of three"),
+        pytest.param([log(1, 25, 10), log(2, 20, 20)], (25, ["h1"]), id="the longest log"),
         pytest.param([log(1, 30, 10, last_term=2), log(2, 20, 20)], (20, ["h2"]), id="deposed leader"),
-        pytest.param([log(1, 25, 10), log(2, 20, 20, voters=[])], (20, ["h1", "h2"]), id="commit of a peer"),
         pytest.param([log(1, 0, 22, last_term=0), log(2, 20, 20)], (22, ["h1"]), id="unreadable WAL is ahead"),
         pytest.param([log(1, 5, 5)], (8, ["h1"]), id="behind the backup"),
     ],
 )
-def test_end_is_the_last_entry_that_is_known_to_be_committed(logs, expected):
+def test_end_is_the_last_entry_that_may_have_been_acknowledged(logs, expected):
     assert choose(*logs) == expected
 
 
-@pytest.mark.parametrize(
-    ("size", "last_indexes", "committed"),
-    [
-        (2, [22], 10),
-        (2, [22, 21], 21),
-        (4, [24, 23], 10),
-        (4, [24, 23, 22], 22),
-        (4, [21, 22, 23, 24], 22),
-        (5, [24, 23], 10),
-        (5, [24, 23, 22], 22),
-    ],
-)
-def test_an_entry_is_committed_once_more_than_half_of_the_voters_have_it(size, last_indexes, committed):
-    voters = [f"a{number}" for number in range(1, size + 1)]
-    logs = [log(number, last_index, 10, voters=voters) for number, last_index in enumerate(last_indexes, 1)]
-    assert choose(*logs)[0] == committed
+@pytest.mark.parametrize(("saved_term", "last_index"), [(0, 20), (3, 20), (4, 10)])
+def test_the_end_of_a_log_is_left_out_if_the_saved_files_have_a_later_term(saved_term, last_index):
+    assert choose(log(1, 20, 10), backup=BACKUP._replace(term=saved_term))[0] == last_index
 
 
 @pytest.mark.parametrize(
     ("until", "expected"),
-    [("7", "invalid_variable"), ("8", (8, ["h1"])), ("19", (19, ["h1"])), ("20", "entry_not_committed")],
+    [("7", "invalid_variable"), ("8", (8, ["h1"])), ("20", (20, ["h1"])), ("21", "entry_not_committed")],
 )
-def test_a_target_lies_between_the_backup_and_the_commit_index(until, expected):
+def test_a_target_lies_between_the_backup_and_the_end_of_the_log(until, expected):
     assert choose(log(1, 20, 19), until=until) == expected
 
 

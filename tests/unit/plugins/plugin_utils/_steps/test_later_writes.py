@@ -1,0 +1,158 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which later writes a restore may lose. The backup ends with entry 8 and revision 4 of the cluster c1."""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import RESTORE_MARGIN, KnownState
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import later_states
+
+from tests.support.next_steps import step_of
+from tests.unit.plugins.module_utils._core.backup.test_point_in_time import log
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS
+from tests.unit.plugins.plugin_utils._steps.checked import play
+from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT, restoring, with_backup, with_logs, with_state
+from tests.unit.plugins.plugin_utils._steps.test_recover import recovering
+from tests.unit.plugins.plugin_utils._steps.test_replay import apply
+from tests.unit.plugins.plugin_utils._steps.test_restore_directory import commands_in
+
+REFUSED = "later_writes_exist"
+SUCCESSOR = Origin("c2", "etcd", "c1", {"c1": 30}).text
+
+
+def on_empty_hosts(until="", **options):
+    run = with_backup(restoring(restore_from="/backups/monday.db", restore_until=until, **options))
+    for host in HOSTS:
+        run.host(host)["data_dir"]["state"] = "absent"
+    return run
+
+
+def with_member(run, host, wal, database=None, cluster_id="c1", **fields):
+    """The host has a WAL and maybe a database that end with these entries."""
+    run.host(host)["data_dir"]["state"] = "data"
+    run.of[host]["logs"]["logs"] = [log(host[1], wal, wal, cluster_id=cluster_id)]
+    return with_state(run, host, "database", database, database, cluster_id, **fields) if database else run
+
+
+def outcome(run):
+    return apply(run).outcome.replace("idle", "ok")
+
+
+@pytest.mark.parametrize("host", ["", "h2"])
+@pytest.mark.parametrize("kind", ["backup", "increment"])
+@pytest.mark.parametrize("until", ["", "end"])
+def test_a_later_file_on_any_machine_is_refused_with_the_command_for_it(host, kind, until):
+    step = apply(with_state(on_empty_hosts(until, forget="etcd"), host, kind, 20, 9, restore_from="/later"))
+
+    (command,) = commands_in("\n".join(step.shown))
+    variables = ["forget=etcd", "restore_from=/later", "restore_until=end"]
+    assert (step.outcome, step.calls) == (REFUSED, [])
+    assert command[-5::2] == [f"etcd_cluster_{variable}" for variable in variables]
+
+
+def test_a_file_to_which_nothing_leads_is_refused_without_a_command():
+    step = apply(with_state(on_empty_hosts(), "", "backup", 20, 9))
+    assert (step.outcome, step.shown) == (REFUSED, [])
+    assert f"-e etcd_cluster_accept={REFUSED}" in step_of(step.result)
+
+
+def test_an_entry_is_an_earlier_state_by_choice():
+    run = with_state(on_empty_hosts("12"), "", "backup", 20, 9)
+    assert outcome(with_member(run, "h1", 15, 15)) == "ok"
+
+
+@pytest.mark.parametrize(("member", "expected"), [(20, "ok"), (19, REFUSED)])
+@pytest.mark.parametrize("until", ["", "end"])
+def test_a_file_counts_only_if_it_is_ahead_of_the_members(until, member, expected):
+    run = with_state(on_empty_hosts(until), "", "backup", 20, 20)
+    assert outcome(with_member(run, "h2", member, 10)) == expected
+
+
+@pytest.mark.parametrize(("until", "expected"), [("", REFUSED), ("end", "ok")])
+def test_a_wal_without_a_database_is_lost_only_by_choice(until, expected):
+    assert outcome(with_member(on_empty_hosts(until), "h3", 20)) == expected
+
+
+def test_the_end_of_a_wal_does_not_stand_in_for_a_later_database():
+    run = with_member(with_member(on_empty_hosts("end"), "h1", 12, 12), "h2", 0, 20)
+    assert outcome(run) == REFUSED
+
+
+@pytest.mark.parametrize(("index", "expected"), [(30, "ok"), (31, REFUSED)])
+@pytest.mark.parametrize("identity", [{}, {"cluster_id": "", "member_ids": ("a1",)}])
+def test_a_loss_that_an_earlier_restore_has_confirmed_is_not_refused_again(index, expected, identity):
+    origin = Origin("c2", "etcd", "c1", {"c1": 30, "a1": 30}).text
+    run = with_member(on_empty_hosts(), "h1", 10**9, 10**9, "c2", origin_text=origin)
+    assert outcome(with_state(run, "", "backup", index, index, **identity)) == expected
+
+
+@pytest.mark.parametrize(("label", "expected"), [("", REFUSED), ("c1", "ok")])
+def test_a_cluster_that_has_replaced_this_one_counts_unless_the_user_names_this_one(label, expected):
+    run = with_state(on_empty_hosts("end"), "", "backup", 10**9, 10**9, "c2", origin_text=SUCCESSOR)
+    run.shared["snapshot"]["selection"] = {"bundle": None, "reason": "", "label": label, "states": []}
+    assert outcome(run) == expected
+
+
+def test_the_hosts_and_the_controller_are_searched(tmp_path):
+    for file in SNAPSHOT.parent.glob(f"{SNAPSHOT.name}*"):
+        shutil.copy(file, tmp_path)
+    run = with_backup(restoring(backup_dir=str(tmp_path), backup_host_dir="/saved"), "h1")
+    states = [KnownState(kind, "/path", "")._asdict() for kind in ("backup", "database")]
+
+    first, second = (
+        play("replay.read_logs", run.context(host), member_replay={"logs": [log(1, 20)], "states": states})
+        for host in ("h1", "h2")
+    )
+
+    assert [step.args("member_replay")["backup_dirs"] for step in (first, second)] == [
+        ["/saved", "/backups"],
+        ["/saved"],
+    ]
+    assert [(state["host"], state["cluster_id"]) for state in second.result["states"]] == [("h2", ""), ("h2", "c1")]
+    assert {state["path"] for state in first.result["states"] if not state["host"]} == {str(tmp_path / SNAPSHOT.name)}
+
+
+@pytest.mark.parametrize(("after_stop", "count"), [(False, 1), (True, 0)])
+def test_a_recovery_gets_the_states_until_it_has_stopped_the_members(after_stop, count):
+    run = with_state(recovering(), "", "backup", 20)
+    step = play(
+        "recover.plan_recovery", run.context(), {"after_stop": after_stop}, etcd_recovery_plan={"action": "recover"}
+    )
+    args = step.args("etcd_recovery_plan")
+    assert (len(args["known_states"]), args["cluster_name"]) == (count, "etcd")
+
+
+def test_a_recovery_reads_no_records_of_restores():
+    assert "restores" not in play("replay.read_logs", recovering().context()).args("member_replay")
+
+
+def test_the_new_cluster_replaces_its_source_and_what_the_hosts_had():
+    run = with_state(on_empty_hosts(), "", "increment", 40)
+    with_state(run, "", "backup", 10**9, 10**9, "c2", origin_text=Origin("c2", "etcd", "c1", {"c1": 30, "c0": 5}).text)
+    with_state(run, "", "backup", 10**9, 10**9, "c3", origin_text=Origin("c3", "copy", "c1", {"c1": 30}).text)
+    with_state(run, "", "backup", 50, 50, "c4")
+    with_member(run, "h1", 70, 60, "c5")
+    with_state(run, "h2", "database", 80, cluster_id="", member_ids=("b2", "b1"))
+
+    assert later_states.replaced_clusters(run.context()) == {"b1": 80, "c0": 5, "c1": 40, "c2": 10**9, "c5": 70}
+
+
+@pytest.mark.parametrize(("running", "index"), [(1, 20), (2, 20 + RESTORE_MARGIN)])
+def test_the_new_cluster_replaces_all_that_a_running_quorum_writes(running, index):
+    run = with_logs(on_empty_hosts())
+    for host in HOSTS[:running]:
+        run.of[host]["logs"]["logs"][0]["in_use"] = True
+    assert later_states.replaced_clusters(run.context()) == {"c1": index}
+
+
+def test_a_recovery_replaces_the_entries_that_arrived_until_the_stop():
+    run = with_logs(with_backup(recovering()))
+    for host in HOSTS:
+        run.of[host]["data_dir"] = {"directory": {"cluster_id": "c1", "last_index": 22}}
+    assert later_states.replaced_clusters(run.context()) == {"c1": 22}
