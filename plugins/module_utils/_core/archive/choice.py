@@ -98,7 +98,11 @@ def backups_for(history: History, until: str) -> list[Series]:
     elif time is not None:
         backups = [series for series in backups if series.finished_at <= time]
     # Unlike the times, the indexes of different hosts are always comparable.
-    return sorted(backups, key=lambda series: (series.raft_index, series.taken_at, bool(series.spans)), reverse=True)
+    return sorted(
+        backups,
+        key=lambda series: (series.raft_index, not series.file_name.is_stale, series.taken_at, bool(series.spans)),
+        reverse=True,
+    )
 
 
 def _begins_period(history: History, time: float) -> bool:
@@ -152,7 +156,7 @@ def _moment_by_other_files(archive: ArchiveData, history: History, backup: Serie
     index = archive["last_index"]
     spans = [span for series in history.series for span in series.spans]
     revisions = {span.revision for span in spans if span.last == index} if archive["count"] else {backup.revision}
-    backups = [series for series in history.series if series.taken_at >= time]
+    backups = [series for series in history.series if series.taken_at >= time and not series.file_name.is_stale]
     later = [span.last for span in spans if span.saved_at >= time] + [series.raft_index for series in backups]
     if later and min(later) <= index:
         return {"index": index, "next_index": index, "uncertain_since": time}

@@ -33,7 +33,9 @@ def periods_of(history: History) -> list[Period]:
             continue
         if periods and _is_in(periods[-1], series):
             period = periods.pop()
-            period = period._replace(ends_at=max(period.ends_at, series.taken_at), backup_count=period.backup_count + 1)
+            # A stale backup does not show what the cluster had at its time.
+            ends_at = period.ends_at if series.file_name.is_stale else max(period.ends_at, series.taken_at)
+            period = period._replace(ends_at=ends_at, backup_count=period.backup_count + 1)
         else:
             period = Period(series.taken_at, series.taken_at, series.raft_index, series.raft_index, series.revision)
         while spans and spans[0].first <= max(period.last_index, series.raft_index) + 1:

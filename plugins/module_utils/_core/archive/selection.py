@@ -10,7 +10,7 @@ import itertools
 import typing as t
 from collections import Counter
 
-from ..backup.names import time_in_name
+from ..backup.names import short_name, time_in_name
 from .increments import Header, Name
 
 _EARLIER_INCREMENTS = 20
@@ -112,7 +112,7 @@ class Selection:
         if self.is_own(name) or (end and name.series == end.name.series):
             return True
         if end:
-            backup_name = end.base.name
+            backup_name = short_name(end.base.name)
             backup_time = end.base.finished_at
             cluster_id = end.cluster_id
         else:

@@ -15,17 +15,20 @@ from .listing import Location
 from .periods import periods_of
 
 
-def furthest_states(history: History, is_on_host: bool = False) -> list[KnownState]:
+def furthest_states(history: History, is_on_host: bool = False, damaged: t.Container[str] = ()) -> list[KnownState]:
     """Returns the furthest states that a history's files show, and the furthest that they can restore.
 
-    On the controller, a restore names the files' directory, so that it can replace a damaged backup.
+    `damaged` are the backups that are known to be unusable. On the controller, a restore names the files' directory,
+    so that it can replace any other damaged backup.
     """
-    states = list(states_of(history))
+    states = [state._replace(restore_from="") if state.path in damaged else state for state in states_of(history)]
     backups = [state for state in states if state.kind == BACKUP]
     increments = [state for state in states if state.kind == INCREMENT]
     furthest = sorted(increments, key=lambda state: state.raft_index)[-1:]
     furthest += sorted(backups, key=lambda state: state.raft_index)[-1:]
     furthest += sorted(backups, key=lambda state: (state.revision, state.raft_index))[-1:]
+    intact = [series._replace(backup="") if series.backup in damaged else series for series in history.series]
+    history = history._replace(series=intact)
     periods = periods_of(history)
     if not periods:
         return furthest

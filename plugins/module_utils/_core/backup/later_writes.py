@@ -110,6 +110,9 @@ def _contains(cover: KnownState, state: KnownState) -> bool:
         return 0 < state.term <= cover.term and state.raft_index <= cover.raft_index
     if 0 < state.raft_index <= cover.raft_index or (state.kind == WAL and 0 < state.term < cover.term):
         return True
+    if not state.raft_index:
+        # The record of a plain backup has no index.
+        return 0 < state.revision <= cover.revision
     # Elections and logins raise the index too. The last entry of an increment is always a write.
     has_same_keys = state.kind in (BACKUP, DATABASE) and state.revision == cover.revision > 0
     return has_same_keys and not state.auth_revision > cover.auth_revision > 0

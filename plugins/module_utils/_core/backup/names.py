@@ -25,6 +25,8 @@ _POSITION = "-".join([_NUMBER] * 4)
 _NAME = re.compile(
     rf"({TIME})(?:\.({ID})\.({ID})\.{_POSITION}\.([hc][0-9a-f]{{8}})(\.stale)?(\.unarchived)?)?\.db(?:\.age)?"
 )
+# rclone replaces the end of a long name with its suffix. That may cut the revision, but not the index.
+_SHORTENED = re.compile(rf"({TIME})\.({ID})\.({ID})\.(\d{{1,11}})-{_NUMBER}(?:-{_NUMBER}-)?")
 _TIME_PARTS = re.compile(r"(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\dZ)")
 
 
@@ -63,6 +65,8 @@ class BackupName(t.NamedTuple):
 def parse_backup_name(file_name: str, may_have_suffix: bool = False) -> BackupName | None:
     """Returns the parts of a backup's file name, or None if the file has another name."""
     match = _NAME.search(file_name)
+    if may_have_suffix and not match:
+        return _parse_shortened_name(file_name)
     if not (match and (may_have_suffix or match.end() == len(file_name))):
         return None
     time, cluster_id, member_id, *numbers, taker, stale, unarchived = match.groups()
@@ -72,6 +76,14 @@ def parse_backup_name(file_name: str, may_have_suffix: bool = False) -> BackupNa
     return BackupName(
         time, cluster_id, member_id, term, raft_index, revision, auth_revision, taker, bool(stale), bool(unarchived)
     )
+
+
+def _parse_shortened_name(file_name: str) -> BackupName | None:
+    match = _SHORTENED.search(file_name)
+    if not match:
+        return None
+    time, cluster_id, member_id, term, raft_index, revision = match.groups("0")
+    return BackupName(time, cluster_id, member_id, int(term), int(raft_index), int(revision))
 
 
 def short_name(stem: str) -> str:

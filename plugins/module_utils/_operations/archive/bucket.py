@@ -14,11 +14,12 @@ from ..._core.archive.histories import Cluster, History, Series, clusters_of
 from ..._core.archive.increments import Header
 from ..._core.archive.listing import Location
 from ..._core.archive.selection import Wanted
-from ..._core.archive.states import furthest_states, history_state
+from ..._core.archive.states import history_state
 from ..._core.archive.target import target_time
 from ..._core.backup.later_writes import KnownState
 from ..._core.backup.names import BackupName, time_in_name
 from ..._core.backup.point_in_time import END
+from ..._core.backup.snapshot_refusals import damaged
 from ..._core.backup.snapshots import Snapshot
 from ..._core.records.snapshots import ArchiveData
 from ..._core.refusals import refusal as codes
@@ -28,6 +29,7 @@ from ..._core.refusals.terms import option
 from ..._core.state.model import hex_id
 from ..._core.state.times import utc_text
 from ..backup.age import is_encrypted
+from ..backup.catalog import is_replayed
 from ..backup.encrypted import Identity, decrypt_into
 from ..backup.snapshot_input import refusals_naming
 from ..backup.verification import read_snapshot
@@ -83,14 +85,14 @@ class Bucket:
     def warnings(self) -> list[str]:
         """A warning for each kind of file that is not used, and for each backup that was tried in vain."""
         survey = self.survey
-        damaged = list(dict.fromkeys(survey.damaged))
-        warnings = [f"A damaged file is left out: {message}." for message in damaged[:_SHOWN_FILES]]
-        if len(damaged) > _SHOWN_FILES:
-            warnings.append(f"{len(damaged) - _SHOWN_FILES} more damaged files are left out.")
+        messages = list(dict.fromkeys(survey.damaged))
+        warnings = [f"A damaged file is left out: {message}." for message in messages[:_SHOWN_FILES]]
+        if len(messages) > _SHOWN_FILES:
+            warnings.append(f"{len(messages) - _SHOWN_FILES} more damaged files are left out.")
         unread = [] if self._is_around_backup else self._unread()
         if unread:
             warnings.append(f"Files that cannot be read are left out ({len(unread)}): {unread[0].message}.")
-        unknown = [] if self._is_around_backup else survey.files.unknown
+        unknown = [] if self._is_around_backup else [path for path in survey.files.unknown if not is_replayed(path)]
         if unknown:
             warnings.append(f"Files that are not named like backups are left out ({len(unknown)}): {min(unknown)}.")
         return [*warnings, *self._skipped]
@@ -113,6 +115,7 @@ class Bucket:
                 if not _is_damage(refused.refusal, backup):
                     raise
                 self.survey.damaged.append(refused.refusal.message)
+                self.survey.damaged_backups.add(backup.backup)
                 refusal = refused.refusal
                 continue
             if choice.is_final(attempts[-1].archive, until) or len(attempts) == _MAX_ATTEMPTS:
@@ -129,8 +132,8 @@ class Bucket:
             strays = [state for state in strays if state.member_ids or state.path not in unread]
         # A label leaves out later restores, but the new cluster replaces those too.
         whole = next(cluster for cluster in self.clusters if history in cluster)
-        family = [state for part in whole for state in furthest_states(part)]
-        return selected._replace(states=[*furthest_states(history), *strays], family=family, series=history.series)
+        states = [*self.survey.states_in([history]), *strays]
+        return selected._replace(states=states, family=self.survey.states_in(whole), series=history.series)
 
     def continue_backup(self, path: str, snapshot: Snapshot, until: str, stops_at_target: bool) -> Selected | None:
         """Bundles the increments that continue the verified backup at `path`. Returns None if its cluster has none."""
@@ -174,7 +177,7 @@ class Bucket:
         survey = self.survey
         directory = tempfile.mkdtemp(dir=survey.work)
         try:
-            snapshot = _verify_backup(backup, history.cluster_id, directory, survey.identity)
+            snapshot = _verify_backup(backup, history, directory, survey.identity)
         except Refused:
             remove_tree(directory)
             raise
@@ -255,14 +258,18 @@ def _is_damage(refusal: Refusal, backup: Series) -> bool:
     return refusal.code in DAMAGE or (bool(backup.spans) and refusal.code == codes.IDENTITY_UNUSABLE)
 
 
-def _verify_backup(backup: Series, cluster_id: str, directory: str, identity: Identity) -> Snapshot:
+def _verify_backup(backup: Series, history: History, directory: str, identity: Identity) -> Snapshot:
     """Verifies a backup, which it decrypts into `directory` if needed. Adds what its missing record would say."""
     path = backup.backup
     plain = decrypt_into(path, directory, identity) if is_encrypted(path) else path
     with refusals_naming(plain, path):
         snapshot = read_snapshot(plain, counts_keys=True)
+    member_ids = {hex_id(member.member_id) for member in snapshot.members or ()}
+    # Increments describe a backup by its name, which another cluster has too if it is only a time.
+    if backup.stem and not backup.file_name.cluster_id and member_ids.isdisjoint(history.member_ids):
+        raise Refused(damaged(path, "a backup of another cluster has overwritten it"))
     return snapshot._replace(
-        cluster_id=snapshot.cluster_id or cluster_id or None,
+        cluster_id=snapshot.cluster_id or history.cluster_id or None,
         taken_at=utc_text(backup.taken_at),
         is_stale=backup.file_name.is_stale,
     )

@@ -14,7 +14,7 @@ import os
 import tempfile
 import typing as t
 
-from ..._core.archive.histories import START_SECONDS, Series, Span, histories_of
+from ..._core.archive.histories import START_SECONDS, History, Series, Span, histories_of
 from ..._core.archive.increments import Header, Name, parse_unfinished_name
 from ..._core.archive.states import furthest_states
 from ..._core.backup.later_writes import BACKUP, INCREMENT, RESTORE_MARGIN, KnownState
@@ -29,7 +29,7 @@ from ..backup.age import is_encrypted
 from ..backup.catalog import identify_backup
 from ..backup.encrypted import Identity, decrypt_into
 from ..backup.snapshot_records import SUFFIX, read_record
-from ..backup.verification import path_error, verify_checksum
+from ..backup.verification import is_truncated, path_error, verify_checksum
 from ..cluster.exceptions import Refused
 from ..data.database_file import read_database_file
 from ..data.known_state import state_in
@@ -56,8 +56,8 @@ class Survey:
     """The `series` and `histories` in a directory's files. `work` is a private directory for decrypted copies.
 
     `strays` are the states in the files that belong to no series, because they are unfinished, unreadable or have other
-    names. `damaged` has a message for each damaged file that was read. Backups from before the Unix time `since` are
-    left out if only their content would describe them.
+    names. `damaged` has a message for each damaged file that was read, and `damaged_backups` the paths of those in a
+    series. Backups from before the Unix time `since` are left out if only their content would describe them.
     """
 
     def __init__(self, files: BucketFiles, identity: Identity, work: str, since: float = 0) -> None:
@@ -68,6 +68,7 @@ class Survey:
         self.strays: list[KnownState] = []
         self.unread: list[Unread] = []
         self.damaged: list[str] = []
+        self.damaged_backups = set(filter(is_truncated, files.backups))
         self._unidentified: dict[str, Name] = {}
         self._failures: list[Refusal] = []
         self._add_series(since)
@@ -105,7 +106,8 @@ class Survey:
         attempts = {series.cluster_id: _ATTEMPTS for series in self.series if series.stem or series.origin_text}
         for position, series in sorted(enumerate(self.series), key=lambda pair: -pair[1].raft_index):
             tried = attempts.get(series.cluster_id, 0)
-            if series.file_name.cluster_id and series.revision > RESTORE_MARGIN and tried < _ATTEMPTS:
+            is_restored = max(series.revision, series.raft_index) > RESTORE_MARGIN
+            if series.file_name.cluster_id and is_restored and tried < _ATTEMPTS:
                 attempts[series.cluster_id] = tried + 1
                 with contextlib.suppress(Refused, OSError):
                     self.series[position] = series._replace(origin_text=self._read_origin(series.backup))
@@ -128,7 +130,11 @@ class Survey:
 
     def states(self, is_on_host: bool = False) -> list[KnownState]:
         """Returns the furthest states that the files show of each cluster, and those of the stray files."""
-        return [*(state for part in self.histories for state in furthest_states(part, is_on_host)), *self.strays]
+        return [*self.states_in(self.histories, is_on_host), *self.strays]
+
+    def states_in(self, histories: t.Iterable[History], is_on_host: bool = False) -> list[KnownState]:
+        """Returns the furthest states of these histories."""
+        return [state for part in histories for state in furthest_states(part, is_on_host, self.damaged_backups)]
 
     def states_around(self, named: KnownState) -> list[KnownState]:
         """Returns the states in the directory of a named backup, and those beside it that are known to be related."""
@@ -309,18 +315,21 @@ def _unread_state(path: str) -> KnownState:
 
 def _spans(files: t.Sequence[File], header_of: t.Callable[[File], Header | None]) -> t.Iterator[Span]:
     """Yields the runs of consecutive increments among sorted files. Each ends with its last one that can be read."""
-    by_last = {file.last: file for file in files}
+    # After a fork, two histories may each have a file with the same last entry.
+    by_last: dict[int, list[File]] = {}
     # For each last entry, the first entry of its run and the number of files up to it.
     runs: dict[int, tuple[int, int]] = {}
     for file in files:
         first, count = runs.get(file.first - 1, (file.first, 0))
         runs[file.last] = (first, count + 1)
+        by_last.setdefault(file.last, []).append(file)
     continued = {file.first - 1 for file in files}
     for last in sorted(by_last.keys() - continued):
-        end = by_last.get(last)
-        while end and not header_of(end):
-            end = by_last.get(end.first - 1) if end.first <= end.last else None
-        header = end and header_of(end)
+        ends = by_last[last]
+        while ends and not any(map(header_of, ends)):
+            end = ends[-1]
+            ends = by_last.get(end.first - 1, []) if end.first <= end.last else []
+        header = max(filter(None, map(header_of, ends)), key=lambda header: header.not_after, default=None)
         if header:
             first, count = runs[header.last]
             revision = header.checkpoint.revision if header.checkpoint else 0

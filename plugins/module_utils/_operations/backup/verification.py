@@ -22,6 +22,7 @@ from ..._formats.bbolt.key_count import KeyCounter
 from ..cluster.exceptions import Refused
 from ..data.offline import to_members
 from ..host.digest import file_digest
+from .age import is_encrypted
 from .snapshot_records import read_record, time_text
 
 # etcd appends the SHA-256 of the database, whose size is a multiple of this (server/etcdserver/api/v3rpc/maintenance.go
@@ -84,6 +85,14 @@ def verify_checksum(path: str) -> str:
         return _verify_checksum(path, file, size)
 
 
+def is_truncated(path: str) -> bool:
+    """Returns whether the size of a plain snapshot file shows that it lacks its checksum."""
+    try:
+        return not is_encrypted(path) and os.path.getsize(path) % _BLOCK_BYTES != CHECKSUM_BYTES
+    except OSError:
+        return False
+
+
 def verify_contents(path: str, descriptor: int, checksum: str, counts_keys: bool = False) -> Snapshot:
     """Verifies every page and record of a snapshot whose checksum is known to be correct. Raises Refused."""
     return _with_record(_verify_and_describe(path, descriptor, counts_keys)._replace(sha256=checksum))
@@ -132,7 +141,9 @@ def with_name(snapshot: Snapshot, path: str) -> Snapshot:
     if snapshot.taken_at or not (name and name.revision in (0, snapshot.revision) and time_in_name(name.time)):
         return snapshot
     taken_at = time_text(time_in_name(name.time))
-    return snapshot._replace(cluster_id=name.cluster_id or None, taken_at=taken_at, is_stale=name.is_stale)
+    if not name.cluster_id:
+        return snapshot._replace(taken_at=taken_at)
+    return snapshot._replace(cluster_id=name.cluster_id, taken_at=taken_at, is_stale=name.is_stale)
 
 
 def path_error(path: str, error: OSError) -> Refused:
