@@ -38,14 +38,14 @@ def load(path):
 
 def test_snapshot_and_record_open(snapshot, record):
     run = run_main("etcd_snapshot", {"dest": str(snapshot), "state": "verified", "keep": 1})
-    assert run["snapshot"] == {**load(record), "path": str(snapshot)}
+    assert run["snapshot"] == {**load(record), "path": str(snapshot), "is_stale": None}
     assert not run.warnings
 
 
-def test_record_gains_only_the_version(snapshot, record):
+def test_record_gains_only_the_version_and_unknown_values(snapshot, record):
     before = load(record)
     write_record(read_snapshot(str(snapshot)))
-    assert load(record) == {**before, "path": str(snapshot), "format_version": 1}
+    assert load(record) == {**before, "path": str(snapshot), "format_version": 1, "is_stale": None}
 
 
 @pytest.mark.parametrize("name", ["backups", "failed"])

@@ -138,7 +138,7 @@ def test_retention_skips_and_reports_only_the_unusable_record(snapshot, record, 
 
 @both_codes
 def test_backup_to_the_controller_continues_with_a_warning(snapshot, record, code):
-    metadata = json.loads(record.read_text())
+    metadata = {**json.loads(record.read_text()), "is_stale": False}
     spoil(record, code)
     action = etcd_backup.ActionModule.__new__(etcd_backup.ActionModule)
     action.context = "module"

@@ -12,6 +12,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import parse_name
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import short_name
 from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_archive
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.state import read_state, write_state
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.age import is_encrypted
@@ -256,7 +257,7 @@ def test_increments_leave_with_their_backup_and_the_next_one_keeps_its_writes(ho
 
     host.save("g")
 
-    assert {parse_name(path.name).backup for path in host.backups.glob("*.increment")} == {backup.stem}
+    assert {parse_name(path.name).backup for path in host.backups.glob("*.increment")} == {short_name(backup.stem)}
     assert host.replayed(backup) == "efg"
 
 

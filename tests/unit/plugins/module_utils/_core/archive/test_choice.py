@@ -9,8 +9,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive import choice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.histories import History, Series, Span
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.listing import Location, listing_text
-from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.neighbors import Reach, find_further
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.periods import periods_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import BackupName
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 
 from tests.support.module_results import ARCHIVE
@@ -23,7 +23,6 @@ def series(taken_at, index, *spans, backup="/download/n1/backup"):
     return Series(
         backup=backup,
         directory="/download/n1",
-        name=str(taken_at),
         taken_at=taken_at,
         finished_at=taken_at + 1,
         raft_index=index,
@@ -31,6 +30,7 @@ def series(taken_at, index, *spans, backup="/download/n1/backup"):
         cluster_id="c1",
         member_ids=frozenset("1"),
         last_index=max([index, *(last for _first, last, _time in spans)]),
+        file_name=BackupName(str(taken_at)),
         member_id="1",
         stem="stem",
         spans=tuple(Span(first, last, 1, time, last) for first, last, time in spans),
@@ -85,9 +85,3 @@ def test_series_after_the_target_are_not_read(until, starts):
     found = [series(100 * day, 10 * day, (10 * day + 1, 10 * day + 9, 100 * day + 50)) for day in range(1, 5)]
 
     assert [one.taken_at for one in choice.series_to_read(History("c1", found), found[1], until)] == starts
-
-
-def test_directories_without_a_common_one_do_not_lead_to_the_root():
-    found = [series(100, 5)._replace(directory="/a"), series(200, 9)._replace(directory="/b")]
-
-    assert find_further([[History("c1", found)]], Reach("/a/monday.db", ["1"], 5, False)).location == Location("/b")

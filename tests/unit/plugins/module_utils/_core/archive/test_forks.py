@@ -4,12 +4,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.forks import (
-    Conflict,
-    fork_of,
-    latest_backups,
-    of_same_cluster,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.forks import Conflict, fork_of, of_same_cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import Base, Header
 
 BASE = Base("day2", 10, "", 100)
@@ -111,11 +106,3 @@ def test_increment_for_the_same_backup_counts_whatever_its_time():
     header = increment("other", 21, 25, 50)
 
     assert of_same_cluster([header], CHAIN, 10, 100) == {header}
-
-
-def test_latest_backup_is_that_of_each_members_last_increment():
-    abandoned = increment("other", 31, 35, 250, base=Base("day3", 30, "", 240))
-    copied = OWN[-1]._replace(base=Base("day4", 35, "", 290))
-
-    assert latest_backups([*CHAIN, abandoned]) == {"day2"}
-    assert latest_backups([copied, *CHAIN, abandoned._replace(member_id="a2")]) == {"day3", "day4"}

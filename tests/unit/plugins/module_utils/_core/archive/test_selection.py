@@ -35,6 +35,12 @@ def test_unused_increment_is_a_gap_unless_it_is_known_to_be_unrelated(backup, me
     assert Selection(WANTED, []).shows_gap(Name(backup, member_id, 30, 40), header, END) is expected
 
 
+def test_unreadable_increment_for_a_backup_of_the_same_second_is_a_gap():
+    end = END._replace(base=END.base._replace(name="day2.c1.a1.2-10-9-1.h000000a1"))
+
+    assert Selection(WANTED, []).shows_gap(Name("day2.c1", "replacement", 30, 40), None, end)
+
+
 def test_other_series_does_not_replace_the_first_increment_of_the_own():
     names = [Name("day2", "a1", 21, 30), Name("day3", "a1", 11, 20)]
 

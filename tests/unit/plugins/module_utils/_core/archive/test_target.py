@@ -11,13 +11,13 @@ from tests.support.next_steps import playbook_step
 
 
 @pytest.mark.parametrize("is_ambiguous", [False, True])
-def test_refusal_advises_an_entry_and_a_backup_unless_they_may_be_abandoned(is_ambiguous):
-    archive = {**ARCHIVE, "gap": "the cause", "later_backup": "tuesday", "is_ambiguous": is_ambiguous}
+def test_refusal_advises_an_entry_unless_it_may_be_abandoned(is_ambiguous):
+    archive = {**ARCHIVE, "gap": "the cause", "is_ambiguous": is_ambiguous}
 
     refusal = gap_refusal(archive, 15)
 
     assert (refusal.code, "the cause" in refusal.message) == ("wal_incomplete", True)
-    assert [words in playbook_step(refusal) for words in ("tuesday", "until=15")] == [not is_ambiguous] * 2
+    assert ("until=15" in playbook_step(refusal)) is not is_ambiguous
 
 
 def test_plan_names_the_abandoned_history():

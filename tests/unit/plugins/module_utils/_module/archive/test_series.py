@@ -12,6 +12,7 @@ import zipfile
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import parse_name
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.checkpoints import Changes
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import short_name
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.committed import has_password
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_archive
@@ -31,7 +32,7 @@ def host(tmp_path, monkeypatch):
 def series(host):
     """Returns the last entries of the off-site increments for each off-site backup, the oldest first."""
     names = [parse_name(path.name) for path in host.increments]
-    backups = sorted(path.name.partition(".")[0] for path in host.offsite.glob("*.db"))
+    backups = sorted(short_name(path.stem) for path in host.offsite.glob("*.db"))
     return [[name.last for name in names if name.backup == backup] for backup in backups]
 
 
@@ -179,7 +180,7 @@ def test_saved_password_does_not_leave_with_other_settings(tmp_path, monkeypatch
     assert (leaks(host), host.replayed(host.newest_backup)) == ([], "e")
     # A command that gets one file at a time gets no file that was only meant for the host.
     is_kept = (earlier, source) == ("no command", "{path}")
-    assert any(host.backups.glob("*04-000000000005.increment")) is is_kept
+    assert any(host.backups.glob("*04-000000000005.*.increment")) is is_kept
 
 
 def test_pending_password_of_an_earlier_release_is_not_uploaded(host, monkeypatch, capsys):

@@ -161,6 +161,15 @@ class ScriptedBucket:
         return "".join(fields["value"].decode() for fields in values if fields["key"] == b"k")
 
 
+def with_early_death(bucket):
+    bucket.back_up()
+    bucket.save("cd")
+    bucket.back_up("n1")
+    bucket.save("ef")
+    bucket.save("gh", "n2", "n3")
+    return bucket
+
+
 def restored_from(replaces, cluster_id="7"):
     """Returns the record of a restore that has known the clusters in `replaces` up to their entries there."""
     return Origin(cluster_id, "main", next(iter(replaces)), replaces).text

@@ -12,34 +12,21 @@ import shutil
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.histories import histories_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import last_reachable, parse_name
-from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.listing import Location
-from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.neighbors import Reach
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.periods import periods_of
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bucket import further_than
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bucket_files import parse_location
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.encrypted import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import raft_index_of
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.history_check import read_ending
 
 from tests.support.age_keys import new_key
 from tests.support.next_steps import playbook_step
-from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import NAMES, ScriptedBucket, damage
+from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import (
+    NAMES,
+    ScriptedBucket,
+    damage,
+    with_early_death,
+)
 from tests.unit.plugins.module_utils._operations.archive.scripted_host import START, values_in
-
-
-@pytest.fixture
-def bucket(tmp_path, monkeypatch):
-    """n1 has the latest backup, and has died before the writes `gh`."""
-    return with_early_death(ScriptedBucket(tmp_path, monkeypatch))
-
-
-def with_early_death(bucket):
-    bucket.back_up()
-    bucket.save("cd")
-    bucket.back_up("n1")
-    bucket.save("ef")
-    bucket.save("gh", "n2", "n3")
-    return bucket
 
 
 def live(bucket, draw, after_write=tuple):
@@ -63,7 +50,7 @@ def ranges(bucket):
 
 def test_latest_backup_is_continued_by_the_other_hosts(bucket):
     assert bucket.restored() == "abcdefgh"
-    assert (bucket.selected.path, bucket.warnings) == (str(bucket.backups("n1")[-1]), [])
+    assert (bucket.selected.path, bucket.warnings, bucket.lacking()) == (str(bucket.backups("n1")[-1]), [], [])
     assert (bucket.selected.snapshot.cluster_id, ranges(bucket)) == ("2", [(2, 8)])
 
 
@@ -90,22 +77,24 @@ def test_mirrored_directories_have_records_and_other_files(bucket):
     assert ["monday.db" in warning for warning in bucket.warnings] == [True]
 
 
-def test_backups_of_one_second_may_overwrite_each_other(tmp_path, monkeypatch):
-    bucket = ScriptedBucket(tmp_path, monkeypatch, offsite_command=["cp", "{path}", str(tmp_path / "download")])
+@pytest.mark.parametrize(("has_old_names", "count"), [(False, 3), (True, 1)])
+def test_backups_of_one_second_in_one_directory(tmp_path, monkeypatch, has_old_names, count):
+    command = ["cp", "{path}", str(tmp_path / "download")]
+    bucket = ScriptedBucket(tmp_path, monkeypatch, has_old_names=has_old_names, offsite_command=command)
     for name, values in zip(NAMES, "cde"):
         bucket.now = START
         bucket.back_up(name)
         bucket.write(values)
     bucket.save("f")
 
-    assert (len(list(bucket.root.glob("*.db"))), bucket.restored()) == (1, "abcdef")
+    assert (len(list(bucket.root.glob("*.db"))), bucket.restored()) == (count, "abcdef")
 
 
 def test_damaged_backup_is_replaced_by_an_older_one(bucket):
     latest = bucket.backups("n1")[-1]
     damage(latest)
 
-    assert bucket.restored() == "abcdefgh"
+    assert (bucket.restored(), bucket.lacking()) == ("abcdefgh", [])
     assert [str(latest) in warning for warning in bucket.warnings] == [True]
 
 
@@ -188,18 +177,17 @@ def test_idle_cluster_is_one_period(bucket):
         bucket.write("..")
         bucket.back_up()
 
-    assert (ranges(bucket), bucket.restored()) == ([(2, 8)], "abcdefgh")
+    assert (ranges(bucket), bucket.restored(), bucket.lacking()) == ([(2, 8)], "abcdefgh", [])
     assert bucket.selected.path == str(bucket.backups()[-1])
     assert [bucket.restored(moment + seconds) for seconds in (5, 25, 55)] == ["abcdefgh"] * 3
 
 
-@pytest.mark.parametrize("skew", [-3600, 3600])
+@pytest.mark.parametrize("skew", [-400 * 86400, -3600, 3600, 400 * 86400])
 @pytest.mark.parametrize("name", NAMES)
-def test_wrong_clock_on_one_host_loses_nothing(tmp_path, monkeypatch, name, skew):
-    bucket = ScriptedBucket(tmp_path, monkeypatch)
-    bucket.skews[name] = skew
+def test_wrong_clock_on_one_host_loses_nothing(empty, name, skew):
+    empty.skews[name] = skew
 
-    assert with_early_death(bucket).restored() == "abcdefgh"
+    assert (with_early_death(empty).restored(), empty.lacking()) == ("abcdefgh", [])
 
 
 def test_unrelated_cluster_must_be_named(bucket):
@@ -229,70 +217,27 @@ def test_backup_may_lack_the_index_of_requests_that_changed_nothing(bucket):
     assert counts == [1, 2]
 
 
-def test_backups_are_of_one_cluster_although_all_members_were_replaced(tmp_path, monkeypatch):
-    bucket = ScriptedBucket(tmp_path, monkeypatch)
-    bucket.add_backup("ab")
-    bucket.add_backup("abc", first_member=8, removed=[7])
+def test_backups_are_of_one_cluster_although_all_members_were_replaced(empty):
+    empty.add_backup("ab")
+    empty.add_backup("abc", first_member=8, removed=[7], **({} if empty.has_old_names else {"cluster_id": "7"}))
 
-    assert bucket.restored() == "abc"
-
-
-@pytest.mark.parametrize("inherited", ["abcdefgh", "abcde", "ab", "abcdefghij"])
-def test_restored_cluster_continues_the_history(bucket, inherited):
-    bucket.add_backup(inherited, "n1", is_restored=True)
-
-    assert [[history.label for history in cluster] for cluster in bucket.open().clusters] == [["2", "7"]]
-    assert (bucket.restored(), bucket.selected.snapshot.revision > 10**9) == (inherited, True)
-    assert (bucket.restored(START + 65), bucket.selected.last_revision > 10**9) == ("abcd", True)
-    assert (bucket.restored("5"), bucket.restored(label="2")) == ("abcde", "abcdefgh")
-    assert bucket.selected.last_revision > 10**9
+    assert empty.restored() == "abc"
 
 
-@pytest.mark.parametrize("inherited", ["abcdefgX", "X", ""])
-def test_cluster_that_was_restored_from_other_data_is_another_cluster(bucket, inherited):
-    bucket.add_backup(inherited, "n1", is_restored=True)
+def test_cluster_that_was_deployed_again_under_other_host_names_is_another_cluster(empty):
+    empty.add_backup("abcdefgh", "n1")
+    empty.add_backup("X", "m1")
 
-    assert bucket.restored() == "ambiguous_source"
-
-
-def test_copy_that_runs_beside_the_original_is_another_cluster(bucket):
-    bucket.add_backup("abcd", is_restored=True)
-    bucket.save("i", "n2")
-
-    assert bucket.restored() == "ambiguous_source"
+    assert empty.restored() == "ambiguous_source"
 
 
-@pytest.mark.parametrize(("inherited", "expected"), [("abcd", "ambiguous_source"), ("abcdefgh", "abcdefgh")])
-def test_restore_into_other_directories_continues_only_the_last_state(bucket, inherited, expected):
-    bucket.add_backup(inherited, "staging", is_restored=True)
-
-    assert bucket.restored() == expected
-
-
-def test_last_increments_of_an_expired_history_do_not_block_its_successor(bucket):
-    for path in (*bucket.backups(), *(bucket.increments(name)[0] for name in NAMES)):
-        path.unlink()
-    bucket.add_backup("abc", "n1", is_restored=True)
-
-    assert bucket.restored() == "abc"
-
-
-def test_cluster_that_was_deployed_again_under_other_host_names_is_another_cluster(tmp_path, monkeypatch):
-    bucket = ScriptedBucket(tmp_path, monkeypatch)
-    bucket.add_backup("abcdefgh", "n1")
-    bucket.now += 3600
-    bucket.add_backup("X", "m1")
-
-    assert bucket.restored() == "ambiguous_source"
-
-
-def test_changed_member_id_in_a_plain_backup_is_damage(tmp_path, monkeypatch):
-    bucket = ScriptedBucket(tmp_path, monkeypatch)
-    bucket.add_backup("ab")
-    latest = bucket.add_backup("abc")
+def test_changed_member_id_in_a_plain_backup_is_damage(empty):
+    empty.add_backup("ab")
+    latest = empty.add_backup("abc")
     latest.write_bytes(latest.read_bytes().replace(b'7{"id":7', b'8{"id":8'))
 
-    assert (bucket.restored(), len(bucket.warnings)) == ("ab", 1)
+    assert (empty.restored(), len(empty.warnings)) == ("ab", 1)
+    assert [state.path for state in empty.lacking()] == [str(latest)]
 
 
 def test_slow_clock_does_not_bring_later_writes(tmp_path, monkeypatch):
@@ -313,7 +258,7 @@ def test_slow_clock_does_not_bring_later_writes(tmp_path, monkeypatch):
     assert "-e etcd_cluster_restore_until=4" in playbook_step(bucket.refusal)
 
 
-def test_backup_that_only_a_clock_shows_to_be_abandoned_is_named(bucket):
+def test_writes_that_only_a_clock_shows_to_be_abandoned_are_lacking(bucket):
     bucket.skews = dict.fromkeys(NAMES, 7200)
     bucket.back_up()
     bucket.save("i")
@@ -325,10 +270,9 @@ def test_backup_that_only_a_clock_shows_to_be_abandoned_is_named(bucket):
     for path in set(bucket.increments()) - before:
         path.unlink()
     bucket.save("l", "n2")
-    (latest,) = set(bucket.increments()) - before
 
     assert bucket.restored() == "abcdefghi"
-    assert [latest.name[:20] in warning for warning in bucket.warnings] == [True]
+    assert bucket.lacking()[0].raft_index == len(bucket.entries)
 
 
 def test_other_host_continues_a_backup_whose_first_increment_is_lost(tmp_path, monkeypatch):
@@ -354,6 +298,19 @@ def test_abandoned_history_of_a_host_that_stays_down_is_not_restored(bucket):
     bucket.save("I", "n1", "n3")
 
     assert bucket.restored() == "abcdefghI"
+    assert bucket.lacking()[0].raft_index == len("abcdefghijklmn")
+
+
+@pytest.mark.parametrize("continued", ["IJ", "JI", "KL", "LK"])
+def test_period_ends_with_the_later_of_two_histories_with_the_same_indexes(bucket, continued):
+    bucket.save("")
+    machines = {name: host.snapshot_machine() for name, host in bucket.hosts.items()}
+    bucket.save("ij", "n2")
+    for name, host in bucket.hosts.items():
+        host.revert(machines[name])
+    bucket.save(continued, "n2")
+
+    assert bucket.restored(bucket.now) == "abcdefgh" + continued
 
 
 @pytest.mark.parametrize("seed", range(8))
@@ -391,10 +348,11 @@ def test_history_after_a_return_to_a_machine_snapshot_is_restored(bucket, backs_
     assert (bucket.restored(), ranges(bucket)) == ("abcdefghIJ", [(2, 11)])
 
 
-@pytest.fixture
-def encrypted(tmp_path, monkeypatch):
+@pytest.fixture(params=[False, True], ids=["new names", "old names"])
+def encrypted(request, tmp_path, monkeypatch):
     key = new_key(tmp_path / "identity.txt")
-    bucket = with_early_death(ScriptedBucket(tmp_path, monkeypatch, recipients=[key.recipient]))
+    bucket = ScriptedBucket(tmp_path, monkeypatch, has_old_names=request.param, recipients=[key.recipient])
+    with_early_death(bucket)
     bucket.identity = key.identity
     return bucket
 
@@ -420,19 +378,32 @@ def test_damaged_header_of_any_one_file_is_not_taken_for_another_key(encrypted):
         path.write_bytes(intact)
 
 
-@pytest.mark.parametrize(("seconds", "expected"), [(-1000, "abcdefgh"), (0, "identity_unusable")])
-def test_files_for_another_key_may_have_later_writes(encrypted, tmp_path, seconds, expected):
-    encrypted.now += seconds
-    plain = encrypted.add_backup("xyz")
-    age.encrypt(str(plain), f"{plain}.age", [new_key(tmp_path / "other.txt").recipient])
+def add_backup_for_another_key(bucket):
+    plain = bucket.add_backup("xyz")
+    age.encrypt(str(plain), f"{plain}.age", [new_key(bucket.folder / "other.txt").recipient])
     plain.unlink()
 
+
+@pytest.mark.parametrize("encrypted", [True], indirect=True)
+@pytest.mark.parametrize(("seconds", "expected"), [(-1000, "abcdefgh"), (0, "identity_unusable")])
+def test_file_for_another_key_may_have_later_writes(encrypted, seconds, expected):
+    encrypted.now += seconds
+    add_backup_for_another_key(encrypted)
+
     assert encrypted.restored() == expected
-    assert (encrypted.restored(label="2"), len(encrypted.warnings)) == ("abcdefgh", 1)
+    assert (encrypted.restored(label="2"), len(encrypted.warnings), encrypted.lacking()) == ("abcdefgh", 1, [])
+
+
+@pytest.mark.parametrize("encrypted", [False], indirect=True)
+def test_name_shows_the_cluster_of_a_file_for_another_key(encrypted):
+    add_backup_for_another_key(encrypted)
+
+    assert (encrypted.restored(), encrypted.restored(label="7")) == ("ambiguous_source", "identity_unusable")
+    assert (encrypted.restored(label="2"), encrypted.lacking()) == ("abcdefgh", [])
 
 
 @pytest.mark.parametrize("identity", ["", "other.txt"])
-def test_without_the_key_nothing_is_listed(encrypted, tmp_path, identity):
+def test_without_the_key_nothing_is_restored(encrypted, tmp_path, identity):
     encrypted.identity = identity and new_key(tmp_path / identity).identity
 
     assert encrypted.restored() == "identity_unusable"
@@ -455,45 +426,17 @@ def test_random_bucket_restores_all_that_its_intact_files_reach_or_shows_a_gap(t
     lost = draw.sample(files, draw.randint(0, len(files) // 3))
     names = [parse_name(path.name) for path in bucket.increments() if path not in lost]
     starts = [raft_index_of(str(path)) for path in bucket.backups() if path not in lost]
+    revisions = {path: read_ending(str(path)).revision for path in bucket.backups()}
     reachable = max((last_reachable(start, names) for start in starts), default=0)
     for path in lost:
         draw.choice([damage, os.unlink])(path)
     known = max((parse_name(path.name).last for path in bucket.increments()), default=0)
+    backed_up = max((revision for path, revision in revisions.items() if path.exists()), default=0)
+    values = values_in(bucket.entries[:reachable])
 
-    assert bucket.restored() == (values_in(bucket.entries[:reachable]) if known <= reachable else "wal_incomplete")
-
-
-def further(bucket, path, last_index, uses_wal=False):
-    reach = Reach(str(path), ["1", "2", "3"], last_index, uses_wal)
-    found = further_than(reach, Identity("", str), str(bucket.folder))
-    return found and found.location
-
-
-@pytest.mark.parametrize("nested", ["", "encrypted"])
-def test_neighboring_directory_reaches_further(bucket, nested):
-    for path in list(bucket.root.glob("*/*")):
-        (path.parent / nested).mkdir(exist_ok=True)
-        path.rename(path.parent / nested / path.name)
-    backup = max(bucket.root.glob("n1/**/*.db"))
-
-    assert [further(bucket, backup, index) for index in (6, 8)] == [Location(str(bucket.root)), None]
-    assert further(bucket, bucket.root / "n1" / nested / "monday.db", 6) == Location(str(bucket.root))
-
-
-def test_only_the_same_cluster_reaches_further(bucket):
-    unrelated = bucket.add_backup("xyzxyzxyzxyz")
-    backup = bucket.backups("n1")[-1]
-
-    assert [further(bucket, backup, index) for index in (6, 8)] == [Location(str(bucket.root), "2"), None]
-    assert further(bucket, unrelated, 12) is None
-    assert further_than(Reach(f"{unrelated}.copy", ["9"], 1, False), Identity("", str), str(bucket.folder)) is None
-
-
-def test_restored_cluster_reaches_further_unless_the_old_wal_is_replayed(bucket):
-    backup = bucket.backups("n2")[-1]
-    bucket.add_backup("abcdefgh", "n1", is_restored=True)
-
-    assert [further(bucket, backup, 8, uses_wal) for uses_wal in (False, True)] == [Location(str(bucket.root)), None]
+    assert bucket.restored() == (values if known <= reachable else "wal_incomplete")
+    if known <= reachable:
+        assert bool(bucket.lacking()) is (backed_up > len(values) + 1)
 
 
 @pytest.mark.parametrize(

@@ -135,14 +135,14 @@ def test_backup_of_another_history_without_a_series_is_not_continued(host, archi
     assert gap_after(host, host.offsite / foreign.name) == 3
 
 
-def test_gap_names_the_backup_that_follows_it(host):
+def test_increments_of_a_later_backup_show_a_gap(host):
     older = host.newest_backup
     host.receive_snapshot("ij")
     host.save("", "k")
 
     archive = host.collect(older)
 
-    assert (archive["last_index"], archive["known_index"], archive["later_backup"]) == (8, 11, host.newest_backup.stem)
+    assert (archive["last_index"], archive["known_index"]) == (8, 11)
 
 
 def test_higher_indexes_of_an_earlier_cluster_are_no_gap(host):

@@ -17,11 +17,20 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times impo
 from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._operations.archive.scripted_host import ScriptedHost
 
+# Such a name has no digest, so the files of two histories may overwrite each other.
+with_old_names = pytest.mark.parametrize("has_old_names", [True])
+
+
+@pytest.fixture(params=[False, True], ids=["new names", "old names"])
+def has_old_names(request):
+    return request.param
+
 
 @pytest.fixture
-def host(tmp_path, monkeypatch):
+def host(tmp_path, monkeypatch, has_old_names):
     """A host whose backup `first` ends with entry 2, and whose `snapshot` was taken after its increment 3 to 4."""
     made = ScriptedHost(tmp_path, monkeypatch)
+    made.has_old_names = has_old_names
     made.first = made.back_up()
     made.save("cd")
     made.snapshot = made.snapshot_machine()
@@ -42,7 +51,7 @@ def assert_continued(host, backup, values):
 def assert_refused(host, backup, last_index):
     """Asserts that the increments end with this entry, and that the refusal advises no entry and no backup."""
     archive = host.collect(backup)
-    assert (archive["is_ambiguous"], archive["last_index"], archive["later_backup"]) == (True, last_index, "")
+    assert (archive["is_ambiguous"], archive["last_index"]) == (True, last_index)
     assert archive["known_index"] > last_index
     assert not any(map(str.isdigit, playbook_step(gap_refusal(archive, last_index))))
     return archive["gap"]
@@ -64,6 +73,16 @@ def test_history_that_was_saved_later_is_restored(host, abandoned, continued):
     assert_continued(host, host.first, "cd" + continued.replace(" ", ""))
 
 
+@pytest.mark.parametrize("has_old_names", [False])
+@pytest.mark.parametrize("continued", ["EF GH", "FE HG", "GH EF"])
+def test_histories_with_the_same_indexes_keep_their_files(host, continued):
+    fork(host, "ef gh", continued)
+
+    assert len(host.increments) == 5
+    assert_continued(host, host.first, "cd" + continued.replace(" ", ""))
+
+
+@with_old_names
 def test_history_whose_files_are_all_overwritten_leaves_no_trace(host):
     fork(host, "ef gh", "EF GH")
 
@@ -83,6 +102,7 @@ def test_directories_do_not_decide_between_files_of_the_same_name(host, places):
     assert_continued(host, host.first, "cdEFGH")
 
 
+@with_old_names
 def test_destination_that_keeps_the_first_file_of_a_name_is_refused(host):
     host.settings["offsite_command"] = [
         "sh",
@@ -156,24 +176,24 @@ def test_missing_increment_of_the_new_history_does_not_revive_the_old(host):
 @pytest.mark.parametrize("continued", ["E", "EFGHIJ"])
 def test_damaged_increment_of_the_new_history_does_not_revive_the_old(host, continued):
     fork(host, "ef gh", continued)
-    next(host.offsite.glob(f"*05-*0{len(host.entries):02}.increment")).write_bytes(b"")
+    next(host.offsite.glob(f"*05-*0{len(host.entries):02}.*increment")).write_bytes(b"")
 
     assert_refused(host, host.first, 4)
 
 
-def test_gap_in_the_new_history_advises_its_last_entry_and_no_abandoned_backup(host):
+def test_gap_in_the_new_history_advises_its_last_entry(host):
     host.save("ef")
     host.back_up()
     fork(host, "g hijklm", "E FG HIJKLMN O")
-    next(host.offsite.glob("*08-000000000014.increment")).unlink()
+    next(host.offsite.glob("*08-000000000014.*increment")).unlink()
 
     archive = host.collect(host.first)
 
-    assert (archive["last_index"], archive["known_index"], archive["later_backup"]) == (7, 15, "")
+    assert (archive["last_index"], archive["known_index"]) == (7, 15)
     assert (bool(archive["fork"]), archive["is_ambiguous"]) == (True, False)
 
 
-def test_gap_before_the_fork_advises_no_abandoned_backup(host):
+def test_gap_before_the_fork_ends_the_chain(host):
     host.save("ef")
     host.back_up()
     fork(host, "gh", "E")
@@ -181,7 +201,7 @@ def test_gap_before_the_fork_advises_no_abandoned_backup(host):
 
     archive = host.collect(host.first)
 
-    assert (archive["last_index"], bool(archive["gap"]), archive["later_backup"]) == (2, True, "")
+    assert (archive["last_index"], bool(archive["gap"])) == (2, True)
 
 
 @pytest.mark.parametrize("continued", ["E", "EF", "E FG", "EF G", "EFGHIJKL M"])
