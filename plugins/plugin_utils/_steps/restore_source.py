@@ -119,7 +119,7 @@ def _select_from(step: Step, location: Location) -> Result:
         contents = restore_plan.describe_contents(step, snapshot, database, file)
     except OSError as error:
         raise path_error(location.directory, error) from error
-    selection = _selection(selected, [*selected.states, *selected.family], location)
+    selection = _selection(selected, [*selected.states, *selected.others], location)
     origin = {"host": "", "is_encrypted": file != selected.path, "replay": None}
     return {"snapshot": snapshot, **contents, **origin, "selection": selection}
 

@@ -50,8 +50,8 @@ _SHOWN_FILES = 5
 class Selected(t.NamedTuple):
     """The backup at `path`, as a verified plain `snapshot`, and the file `bundle` with the increments that continue it.
 
-    `reason` says why they were selected. `states` are the furthest that the files show of that cluster, and `family`
-    also has those of the clusters that came before and after it. `series` are all files of that cluster.
+    `reason` says why they were selected. `states` are the furthest that the files show of that cluster, and `others`
+    those of the directory's other clusters. `series` are all files of that cluster.
     """
 
     path: str
@@ -61,7 +61,7 @@ class Selected(t.NamedTuple):
     archive: ArchiveData
     reason: str = ""
     states: t.Sequence[KnownState] = ()
-    family: t.Sequence[KnownState] = ()
+    others: t.Sequence[KnownState] = ()
     series: t.Sequence[Series] = ()
 
 
@@ -125,15 +125,15 @@ class Bucket:
         return self._with_states(self._keep_best(attempts, until), history)
 
     def _with_states(self, selected: Selected, history: History) -> Selected:
-        """Adds the states that the selected history and the stray files show, and those of its whole cluster."""
+        """Adds the states that the selected history and the stray files show, and those of the other histories."""
         strays = self.survey.strays
         if self.location.label:
             unread = {file.path for file in self.survey.unread}
             strays = [state for state in strays if state.member_ids or state.path not in unread]
-        # A label leaves out later restores, but the new cluster replaces those too.
-        whole = next(cluster for cluster in self.clusters if history in cluster)
         states = [*self.survey.states_in([history]), *strays]
-        return selected._replace(states=states, family=self.survey.states_in(whole), series=history.series)
+        # A label leaves out later restores, but the new cluster must start above their revisions.
+        others = self.survey.states_in([other for other in self.survey.histories if other is not history])
+        return selected._replace(states=states, others=others, series=history.series)
 
     def continue_backup(self, path: str, snapshot: Snapshot, until: str, stops_at_target: bool) -> Selected | None:
         """Bundles the increments that continue the verified backup at `path`. Returns None if its cluster has none."""

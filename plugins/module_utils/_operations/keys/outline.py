@@ -72,10 +72,10 @@ def load_outline(path: str) -> Outline:
     """Reads a backup's summary from the JSON file that `save_outline` has written. Raises OSError."""
     with open(path, "rb") as file:
         fields = json.load(file)
-    raft_index, term, revision, encoded_puts = fields["ending"]
+    raft_index, term, revision, encoded_puts, origin = fields["ending"]
     puts = [StoredPut(bytes.fromhex(key), bytes.fromhex(value), age) for key, value, age in encoded_puts]
     return Outline(
-        Ending(raft_index, term, revision, puts),
+        Ending(raft_index, term, revision, puts, origin),
         _load_sample(**fields["keys"]),
         _load_sample(**fields["selected"]),
         fields["managers"],

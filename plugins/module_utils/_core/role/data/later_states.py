@@ -21,8 +21,10 @@ def stored_states(run: Run) -> list[KnownState]:
     """Returns the states in the files on the controller and the hosts, including the members' databases."""
     selection = None if run.operation.uses_survivor else run.source.get("selection")
     fields = list(selection["states"]) if selection else []
+    # The selection knows which of its backups are damaged, and its directory may be the controller's own.
+    selected = {("", state["path"]) for state in fields}
     for host in run.everywhere:
-        fields += host.logs["states"]
+        fields += [state for state in host.logs["states"] if (state["host"], state["path"]) not in selected]
     return [KnownState(**state) for state in fields]
 
 

@@ -3,7 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """member_replay, from its options to the resulting snapshot. The member has four entries, and the backup two."""
 
-import json
 import shutil
 from pathlib import Path
 
@@ -11,7 +10,6 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.action.member_replay import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.point_in_time import Backup, choose_replay
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.key_writes import LoggedWrite, WriteReader
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import (
     append_checksum,
     is_plain,
@@ -46,7 +44,7 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
     staging_in,
 )
 from tests.unit.plugins.module_utils._module.test_member_backups import store_replay
-from tests.unit.plugins.module_utils._operations.data.test_offline import CONFIGURATION_CHANGE, Disk
+from tests.unit.plugins.module_utils._operations.data.test_offline import Disk
 from tests.unit.plugins.module_utils._operations.restore.test_point_in_time import database, write_member
 from tests.unit.plugins.plugin_utils._steps.states import SHA256
 from tests.unit.plugins.plugin_utils._steps.test_repeated_replay import ORIGIN
@@ -113,27 +111,14 @@ def test_earlier_logs_are_described_on_request(tmp_path, with_earlier, expected)
     assert [(log["suffix"], log["last_index"]) for log in logs] == expected
 
 
-@pytest.mark.parametrize(("commit", "voters"), [(5, []), (7, ["1", "3"])])
-def test_voters_are_known_only_if_every_membership_change_is_committed(tmp_path, commit, voters):
-    """Entry 6 removes the second member, and entry 7 adds a learner."""
-    disk = Disk(tmp_path / "other/data")
-    context = json.dumps({"id": 4, "peerURLs": ["https://n4:2380"], "isLearner": True}).encode()
-    learner = encode("ConfChange", {"id": 7, "type": ADD_LEARNER, "node_id": 4, "context": context})
-    disk.log.entry(7, learner, kind=CONFIGURATION_CHANGE)
-    disk.log.state(commit)
-    disk.read()
-    (log,) = run(tmp_path / "other")["logs"]
-    assert (log["voters"], log["commit"], log["last_index"]) == (voters, commit, 7)
-
-
-def test_log_of_one_of_two_voters_is_replayed_only_to_its_commit_index(tmp_path):
+def test_log_of_one_of_two_voters_is_replayed_beyond_its_commit_index(tmp_path):
     disk = Disk(tmp_path / "other/data")
     disk.log.entry(7)
     disk.log.state(6)
     disk.read()
     (log,) = run(tmp_path / "other")["logs"]
     choice = choose_replay(Backup(3, log["cluster_id"], frozenset()), [("h1", log)], "end", again=False)
-    assert (len(log["voters"]), choice.last_index) == (2, 6)
+    assert (len(log["voters"]), choice.last_index) == (2, 7)
 
 
 @pytest.mark.option("wal_dir")

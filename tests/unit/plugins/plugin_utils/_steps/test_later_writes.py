@@ -36,7 +36,8 @@ def on_empty_hosts(until="", **options):
 def with_member(run, host, wal, database=None, cluster_id="c1", **fields):
     """The host has a WAL and maybe a database that end with these entries."""
     run.host(host)["data_dir"]["state"] = "data"
-    run.of[host]["logs"]["logs"] = [log(host[1], wal, wal, cluster_id=cluster_id)]
+    members = {} if cluster_id == "c1" else {"member_id": "f1", "voters": ["f1"]}
+    run.of[host]["logs"]["logs"] = [log(host[1], wal, wal, cluster_id=cluster_id, **members)]
     return with_state(run, host, "database", database, database, cluster_id, **fields) if database else run
 
 
@@ -156,3 +157,11 @@ def test_a_recovery_replaces_the_entries_that_arrived_until_the_stop():
     for host in HOSTS:
         run.of[host]["data_dir"] = {"directory": {"cluster_id": "c1", "last_index": 22}}
     assert later_states.replaced_clusters(run.context()) == {"c1": 22}
+
+
+def test_a_backup_that_the_selection_has_found_damaged_is_not_offered():
+    run = with_state(on_empty_hosts("end"), "", "backup", 20, 9, restore_from="/backups")
+    damaged = {**run.of["h1"]["logs"]["states"][0], "restore_from": ""}
+    run.shared["snapshot"]["selection"] = {"bundle": None, "reason": "", "label": "", "states": [damaged]}
+    step = apply(run)
+    assert (step.outcome, step.shown) == (REFUSED, [])

@@ -21,7 +21,7 @@ from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import 
 from tests.unit.plugins.module_utils._operations.archive.test_bucket import with_early_death
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
-from tests.unit.plugins.plugin_utils._steps.states import with_logs, with_password
+from tests.unit.plugins.plugin_utils._steps.states import with_logs, with_password, with_state
 from tests.unit.plugins.plugin_utils._steps.test_increments import without_data
 from tests.unit.plugins.plugin_utils._steps.test_replay import replaying
 
@@ -105,7 +105,7 @@ def test_selected_backup_and_increments_are_replayed_without_another_search(buck
 
 def test_new_cluster_starts_above_every_revision_in_the_directory(bucket):
     bucket.add_backup("abcdefgh", "n1", is_restored=True)
-    run, step = verify(bucket.root, restore_until="4")
+    run, step = verify(f"{bucket.root}@2", restore_until="4")
     run.shared["snapshot"] = step.result
 
     assert max(later_states.known_revisions(on_new_hosts(run).context())) == 10**9 + 10
@@ -139,10 +139,7 @@ def test_full_disk_on_the_controller_is_refused(bucket, monkeypatch, is_named):
 @pytest.mark.parametrize(
     ("host", "options", "outcome", "warnings"),
     [
-        ("n1", {}, "later_writes_exist", 0),
-        ("n1", {"accept": ["later_writes_exist"]}, "ok", 1),
         ("n1", {"restore_until": "6"}, "ok", 0),
-        ("n2", {}, "ok", 0),
         ("n2", {"restore_until": ""}, "later_writes_exist", 0),
         ("n2", {"restore_until": "", "accept": ["later_writes_exist"]}, "idle", 1),
     ],
@@ -156,15 +153,29 @@ def test_a_named_backup_is_not_taken_for_the_latest_state(bucket, host, options,
         assert f"etcd_cluster_restore_from={bucket.root}@2" in command
 
 
-@pytest.mark.parametrize("has_neighbors", [False, True])
-def test_gap_of_one_host_leads_to_the_other_directories(bucket, has_neighbors):
+@pytest.mark.parametrize("host", ["n1", "n2", "n3"])
+def test_a_named_backup_is_continued_with_the_increments_of_all_hosts(bucket, host):
     bucket.increments("n2")[1].unlink()
-    for path in () if has_neighbors else bucket.root.glob("n[13]/*"):
+    step = continue_with("replay.apply", bucket.backups(host)[-1], restore_until="end")
+
+    assert step.args("member_replay applied")["last_index"] == 8
+
+
+@pytest.mark.parametrize("has_copy", [False, True])
+def test_a_gap_leads_to_any_other_machine_with_the_end(bucket, has_copy):
+    bucket.increments("n2")[1].unlink()
+    for path in bucket.root.glob("n[13]/*"):
         path.unlink()
-    step = continue_with("replay.apply", bucket.backups("n2")[-1], restore_until="end")
+    run, verified = verify(bucket.backups("n2")[-1], restore_until="end")
+    run.shared["snapshot"] = verified.result
+    on_new_hosts(run)
+    if has_copy:
+        with_state(run, "h3", "backup", 8, cluster_id="2", restore_from="/on-h3.db")
+
+    step = play("replay.apply", run.context())
 
     assert step.outcome == "wal_incomplete"
-    assert (f"etcd_cluster_restore_from={bucket.root}" in step_of(step.result)) == has_neighbors
+    assert ("etcd_cluster_restore_from=/on-h3.db" in step_of(step.result)) == has_copy
 
 
 @pytest.mark.parametrize(("state", "outcome"), [("absent", "ok"), ("incomplete", "wal_incomplete")])

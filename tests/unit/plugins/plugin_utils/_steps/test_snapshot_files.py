@@ -23,7 +23,14 @@ from tests.unit.plugins.module_utils._core.role.data.test_key_restore import out
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
-from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SNAPSHOT, restoring, with_backup, with_logs
+from tests.unit.plugins.plugin_utils._steps.states import (
+    ON_HOST,
+    SNAPSHOT,
+    restoring,
+    with_backup,
+    with_logs,
+    with_state,
+)
 from tests.unit.plugins.plugin_utils._steps.test_restore import ROOM
 from tests.unit.plugins.plugin_utils._steps.test_restore_keys import selecting
 
@@ -62,6 +69,8 @@ class Restore:
             options["restore_keys"] = ["/sample/b"]
         self.run = restoring(entry_point, restore_from=path, backup_identity="/key", **options)
         with_logs(self.run, member_id=SAMPLE_MEMBER)
+        for host in HOSTS:
+            with_state(self.run, host, "database", 8)
         with contextlib.suppress(AnsibleConnectionFailure):
             self._run_steps()
         cleanup = SharingRecorder(self.run.context()._variables).run("snapshot_files.clean_up")

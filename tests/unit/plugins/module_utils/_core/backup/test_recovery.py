@@ -10,6 +10,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import recovery
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import (
     Consent,
     Recovery,
@@ -21,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.recovery_text import recovery_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.data_directory import DataDirectory, Replay
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member, hex_id
 
 from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import playbook_step
@@ -210,8 +211,54 @@ def test_equally_recent_survivor_needs_no_confirmation():
     assert verdict([left("m1", 100, FIVE), left("m2", 100, FIVE)], "m2") == "recover m2"
 
 
+def saved(kind, index, revision, **fields):
+    return KnownState(kind, "/path", hex_id(CLUSTER_ID), raft_index=index, revision=revision, **{"term": 3, **fields})
+
+
+@pytest.mark.parametrize("survivor", ["", "m1"])
+def test_a_later_backup_is_restored_instead(survivor):
+    known = [saved("backup", 130, 120, restore_from="/backups")]
+    found = recover(None, [left("m1"), blank("m2")], Consent(survivor, cluster_name="orders"), known)
+    variables = "-e etcd_cluster_restore_from=/backups -e etcd_cluster_restore_until=end -e etcd_cluster_forget=orders"
+    assert (found.code, f"quorum.etcd.restore {variables}" in playbook_step(found)) == ("later_writes_exist", True)
+
+
+@pytest.mark.parametrize(
+    ("known", "is_refused"),
+    [
+        pytest.param([saved("backup", 100, 90)], False, id="in the log"),
+        pytest.param([saved("increment", 101, 0)], True, id="one more write"),
+        pytest.param([saved("backup", 95, 88, term=4)], True, id="the log was overwritten"),
+        pytest.param([saved("backup", 104, 90, term=4), saved("database", 100, 90)], False, id="only elections"),
+        pytest.param([saved("database", 120, 110)], True, id="an unusable database"),
+        pytest.param([saved("backup", 130, 120)._replace(cluster_id="c2")], False, id="another cluster"),
+    ],
+)
+def test_only_writes_that_the_survivor_lacks_need_consent(known, is_refused):
+    refusing, accepting = (
+        recover(None, [left("m1")], Consent("m1", frozenset(accept)), known)
+        for accept in (all_codes_but("later_writes_exist"), ["later_writes_exist"])
+    )
+    assert (isinstance(refusing, Refusal), accepting.action, len(accepting.warnings)) == (
+        is_refused,
+        "recover",
+        int(is_refused),
+    )
+
+
+def test_members_that_can_return_come_before_a_later_backup():
+    found = recover(None, [left("m1"), left("m2")], Consent(), [saved("backup", 130, 120)])
+    assert found.code == "quorum_can_return"
+
+
+@pytest.mark.parametrize(("members", "expected"), [(FIVE, "later_writes_exist"), (FOUR, "recover m2")])
+def test_the_log_of_an_unusable_member_counts_if_a_quorum_may_have_had_it(members, expected):
+    hosts = [left("m1", 200, members, damaged=("its database is half there",)), left("m2", 100, members)]
+    assert verdict([*hosts, left("m3", 100, members)], "m2") == expected
+
+
 def test_damaged_host_cannot_be_the_survivor():
-    hosts = [left("m1", 200, FIVE, damaged=("its database is half there",)), left("m2", 100, FIVE)]
+    hosts = [left("m1", 100, FIVE, damaged=("its database is half there",)), left("m2", 100, FIVE)]
     assert playbook_step(refused(hosts)).endswith("=m2")
     found = refused(hosts, "m1")
     assert found.code == "no_survivor"

@@ -46,6 +46,8 @@ def test_recovery_is_planned_for_the_named_survivor(database_only):
         "survivor": "n3",
         "database_only": database_only,
         "accept": ACCEPT,
+        "cluster_name": "orders",
+        "known_states": [],
     }
 
 
@@ -67,6 +69,7 @@ def test_survivor_is_saved_with_its_own_paths(tmp_path, database_only, is_trial,
     )
     assert arguments(step, "etcd_backup", "h3") == {
         "recipients": [],
+        "accept": ACCEPT,
         **connection("h3"),
         **data_of("h3"),
         **rehearsal,

@@ -38,6 +38,8 @@ def with_snapshot(run):
     run.plan.update(planned.plan)
     run.shared["snapshot"] = {**planned.shared["snapshot"], "file": "/plain.db"}
     run.shared["snapshot"]["snapshot"]["revision"] = 40
+    for host, results in planned.of.items():
+        run.of[host]["logs"] = results["logs"]
     return run
 
 
@@ -125,7 +127,8 @@ def test_revision_and_restore_are_recorded_outside_the_data_directory():
     state = with_snapshot(cluster("restore", backup_dir="")).context("h2", staged_data={**STAGED, "revision": 77})
     args = arguments(record("restore.record_revision", state), "etcd_host_files", "h2")
     assert args["directories"] == [{"path": "/var/lib/quorum-etcd"}, {"path": "/var/lib/quorum-etcd/kv-h2.restores"}]
-    revision, restore = args["files"]
+    revision, restore, marker = args["files"]
+    assert marker["path"] == "/var/lib/quorum-etcd/kv-h2.recovering"
     assert revision == {"path": "/var/lib/quorum-etcd/kv-h2.revision", "content": "77\n"}
     assert restore["path"].startswith("/var/lib/quorum-etcd/kv-h2.restores/")
 

@@ -44,6 +44,7 @@ def _backup_on_h1(run):
 def _data_read(run):
     for host in HOSTS:
         run.of[host]["data_dir"] = default_result("etcd_data_dir_info", {})
+        run.of[host]["logs"] = default_result("member_replay", {})
 
 
 def _two_networks(run):

@@ -121,7 +121,7 @@ def test_a_restore_is_advised_unless_these_hosts_would_refuse_every_archive(inci
     incident = archiving(Incident(**incident), *versions)
     for host in HOSTS:
         incident.down(host, CRC, damage=["the database is damaged"])
-    planners = Planners(lambda _module, _args: refused("no_survivor"), lambda _host: {"directory": {}})
+    planners = Planners(lambda _module, _args: refused("no_survivor"), lambda _host: {"directory": {}, "states": []})
     seen = incident.seen()
 
     outage = verified_diagnosis(incident.context(), seen, planners).findings[0]
