@@ -18,6 +18,7 @@ description:
     them in the database.
   - The revision is increased by O(bump_revision), and all earlier revisions are marked as compacted. This forces
     watchers and caches to resynchronize. C(etcdctl) and C(etcdutl) support this since 3.4.27 and 3.5.10.
+  - Leases with a TTL below O(min_lease_ttl) are revoked before a client can connect, which deletes their keys.
   - The new data is staged before existing data is touched. Existing data is renamed, never deleted. An interrupted run
     is completed by the next run.
 author:
@@ -137,6 +138,39 @@ options:
     type: int
     default: 0
     version_added: 0.3.0
+  min_lease_ttl:
+    description:
+      - Leases that were granted with a lower TTL, in seconds, are revoked when the members start. etcd gives every other
+        lease its full TTL again, so a lock or leader key returns to the client that held it in the snapshot.
+      - Set it to the age that the snapshot will have when the members start. V(0) keeps all leases.
+      - It must be the same for all members, also when an interrupted restore is finished. Otherwise their logs differ,
+        and a member may fail to start. It changes neither the IDs nor a member that is already restored.
+    type: int
+    default: 120
+    version_added: 1.0.0
+  origin:
+    description:
+      - What the new cluster records in its database about this restore. Later restores use that record to tell which
+        backups are of the latest cluster. It must be the same for all members.
+    type: dict
+    version_added: 1.0.0
+    suboptions:
+      name:
+        description:
+          - The name of the cluster. A cluster that is restored under another name counts as a copy, not as a successor.
+          - If not specified, O(initial_cluster_token) is used.
+        type: str
+      restored_from:
+        description:
+          - The ID of the snapshot's cluster, in hexadecimal.
+          - If not specified, it is taken from the record next to the snapshot, or from the snapshot's file name.
+        type: str
+      replaces:
+        description:
+          - Maps the ID of each cluster that the new one succeeds to its last known Raft index. The ID of a member can
+            stand for a cluster whose ID is unknown.
+          - If not specified, these are the snapshot's cluster and the clusters that it has replaced.
+        type: dict
   root_password:
     description:
       - The password that root must have in the new cluster. Ignored if authentication is disabled in the snapshot.
@@ -227,10 +261,16 @@ members:
   sample: [*member]
   contains: *member_keys
 revision:
-  description: The initial revision of the new cluster.
+  description: The initial revision of the new cluster. Each revoked lease that has keys then adds one.
   type: int
   returned: success
   sample: 1000000980
+revoked_keys:
+  description: The number of the snapshot's keys whose lease has a TTL below O(min_lease_ttl).
+  type: int
+  returned: success
+  sample: 3
+  version_added: 1.0.0
 snapshot_revision:
   description: The revision of the snapshot.
   type: int
@@ -285,6 +325,7 @@ refusal:
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import VERBATIM, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_snapshot_restore import (
+    MIN_LEASE_TTL,
     REVISIONS_AHEAD,
     restore_member,
 )
@@ -309,6 +350,15 @@ def main() -> None:
             "bump_revision": {"type": "int", "default": REVISIONS_AHEAD},
             "min_revision": {"type": "int", "default": 0},
             "min_raft_index": {"type": "int", "default": 0},
+            "min_lease_ttl": {"type": "int", "default": MIN_LEASE_TTL},
+            "origin": {
+                "type": "dict",
+                "options": {
+                    "name": {"type": "str"},
+                    "restored_from": {"type": "str"},
+                    "replaces": {"type": "dict", "context": {"form": "indexes"}},
+                },
+            },
             "root_password": {"type": "str", "no_log": True},
             "root_password_file": {"type": "path", "no_log": False},
             "previous_root_password": {"type": "str", "no_log": True},

@@ -266,7 +266,7 @@ MESSAGES: dict[str, dict[str, Field]] = {
     "KeyRequest": {"key": Field(1, BYTES)},
     "LoggedGuards": {"compare": Field(1, "Compare", repeated=True)},
     "DeleteRangeRequest": {"key": Field(1, BYTES), "range_end": Field(2, BYTES)},
-    "RequestHeader": {"username": Field(2, STRING)},
+    "RequestHeader": {"username": Field(2, STRING), "auth_revision": Field(3, UINT64)},
     "ClusterMemberAttrSetRequest": {
         "member_ID": Field(1, UINT64),
         "member_attributes": Field(2, "MemberAttributes"),

@@ -10,18 +10,23 @@ import typing as t
 
 from .._client.auth.password_file import root_login
 from .._core.backup import restore_password
+from .._core.backup.leases import RESTORE_SECONDS
+from .._core.backup.origin import Origin, replaced_by_snapshot
 from .._core.backup.restore_checks import check_revision_bump, check_snapshot_version, check_unique_addresses
+from .._core.backup.snapshots import Snapshot
 from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
 from .._core.state.model import hex_id
 from .._core.state.versions import EXAMPLE_VERSION, minor_of
+from .._formats.bbolt.database_content import DatabaseContent, read_content
+from .._formats.bbolt.leases import Lease, read_leases
 from .._formats.raft.bootstrap_files import BUMP, InitialMember, NewCluster, restored_cluster
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings
 from .._operations.backup.verification import path_error, read_copy, read_snapshot
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.data_dir import is_locked
-from .._operations.data.database_file import read_database_file
+from .._operations.data.database_file import open_database, read_database_file
 from .._operations.restore.paths import nearest_existing, require_replaceable, resolve_layout
 from .._operations.restore.restore import RestoreRequest, RestoreResult, restore, stage
 from .._operations.restore.root_password import match_root_password, new_hash, read_root_hash
@@ -30,6 +35,7 @@ from .identity_options import peer_urls_of
 from .results import Result
 
 REVISIONS_AHEAD = BUMP
+MIN_LEASE_TTL = RESTORE_SECONDS
 # etcd's metrics show the index as a floating-point number, which must stay exact.
 _MAX_RAFT_INDEX = 2**52
 _UNVERIFIED_PASSWORD_WARNING = (
@@ -81,19 +87,43 @@ def _restore_data_dir(
         root_hash = None
         if _must_replace_password(params, password_match):
             root_hash = new_hash(snapshot_root_hash or b"", password, cluster.cluster_id)
+        with open_database(snapshot.path) as (read_at, _size, _in_use):
+            content = read_content(read_at)
+            revoked = [lease for lease in read_leases(read_at) if lease.ttl < params["min_lease_ttl"]]
         member = NewMember(
             snapshot,
             params["name"],
             cluster._replace(min_index=min(params.get("min_raft_index", 0), _MAX_RAFT_INDEX)),
             revision_increase,
             root_hash=root_hash,
+            origin=_origin(params, snapshot, content, revoked)._replace(cluster_id=hex_id(cluster.cluster_id)),
+            revoked_leases=tuple(lease.lease_id for lease in revoked),
         )
         request = RestoreRequest(member, layout, params["replace"], params.get("rehearse_with"))
         operation = stage if params["state"] == "staged" else restore
         restored = operation(request, check_mode)
         if restored.was_in_place and _has_another_password(layout.database, member, password):
             raise Refused(restore_password.restored_with_other_password(layout.data_dir))
-        return _module_result(member, restored, password_match)
+        revoked_keys = sum(lease.key_count for lease in revoked)
+        return {**_module_result(member, restored, password_match), "revoked_keys": revoked_keys}
+
+
+def _origin(
+    params: t.Mapping[str, t.Any], snapshot: Snapshot, content: DatabaseContent, revoked: list[Lease]
+) -> Origin:
+    """Returns the new cluster's origin, without its ID. The snapshot supplies what the option `origin` leaves out."""
+    given = params["origin"] or {}
+    restored_from = given.get("restored_from") or snapshot.cluster_id or ""
+    member_ids = [hex_id(member.member_id) for member in content.members or ()]
+    replaced = replaced_by_snapshot(restored_from, member_ids, content.consistent_index or 0, content.origin)
+    return Origin(
+        name=given.get("name") or params["initial_cluster_token"],
+        restored_from=restored_from,
+        replaces=given.get("replaces") or replaced,
+        # The lowest value that revokes these leases, so that a later run can use the staged data.
+        min_lease_ttl=max((lease.ttl + 1 for lease in revoked), default=0),
+        revoking_revisions=sum(1 for lease in revoked if lease.key_count),
+    )
 
 
 def _root_password(params: t.Mapping[str, t.Any]) -> str:
@@ -123,8 +153,9 @@ def _has_another_password(database: str, member: NewMember, password: str) -> bo
     if not password or is_locked(database):
         return False
     content = read_database_file(database)
-    # Once the member has applied an entry, the password may have been changed through etcd.
-    if content is None or content.problems or content.consistent_index != member.cluster.raft_index:
+    # Once the member has applied a later entry, the password may have been changed through etcd.
+    initial_indexes = range(member.cluster.raft_index, member.cluster.raft_index + len(member.revoked_leases) + 1)
+    if content is None or content.problems or (content.consistent_index or 0) not in initial_indexes:
         return False
     return match_root_password(read_root_hash(database), password) == restore_password.NEITHER
 

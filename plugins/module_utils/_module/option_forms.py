@@ -196,6 +196,10 @@ def _parse_hex_id(value: object) -> str:
     return value
 
 
+def _parse_indexes(value: object) -> dict[str, int]:
+    return {str(name): _parse_int(index) for name, index in _parse_dict(value).items()}
+
+
 def _parse_snapshot(value: object) -> dict[str, t.Any]:
     snapshot = _parse_dict(value)
     if not all(isinstance(snapshot.get(key), str) for key in ("path", "sha256")):
@@ -218,6 +222,7 @@ _PARSERS: t.Mapping[str, t.Callable[[object], t.Any]] = {
     "command": _parse_command,
     "member_id": _parse_text,
     "hex_id": _parse_hex_id,
+    "indexes": _parse_indexes,
     "initial_cluster": _parse_initial_cluster,
     "snapshot": _parse_snapshot,
 }

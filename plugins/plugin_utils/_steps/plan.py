@@ -5,15 +5,18 @@
 
 from __future__ import annotations
 
+import time
 import typing as t
 
 from ...filter.restore_token import restore_token
+from ...module_utils._core.backup import leases
 from ...module_utils._core.records.disposal import Disposal
 from ...module_utils._core.records.steps import Planned
 from ...module_utils._core.refusals.refusal import WOULD_REPLACE_DATA, Refusal
 from ...module_utils._core.role.clients.clients import client_accounts, unreachable_clients
 from ...module_utils._core.role.clients.root_password import limited_password_change_refusal
 from ...module_utils._core.role.data import disposal, former_hosts, later_states, quota, restoration, revision
+from ...module_utils._core.role.data.new_origin import new_origin
 from ...module_utils._core.role.protection.encryption import backs_up_before_moves
 from ...module_utils._core.role.report import differences
 from ...module_utils._core.role.run import conditions
@@ -71,13 +74,18 @@ def _plan_data_losses(step: Step, run: Run) -> Result:
     new_cluster_id = restored_cluster_id(run) if restores else ""
     planned = discard.assess(step, hosts, responds, new_cluster_id)
     text = disposal.plan_text(planned) + former_hosts.plan_text(run)
+    min_lease_ttl = 0
     if restores:
+        contents = run.snapshot_contents
+        min_lease_ttl = leases.min_lease_ttl(contents["current_at"], time.time(), contents["database_size"])
+        origin = new_origin(run, planned, new_cluster_id, min_lease_ttl)
         planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))
         planned["revisions"] += later_states.known_revisions(run)
         text += revision.plan_text(planned, initial_revision(run, planned)) + restoration.access_text(run)
+        text += leases.plan_text(contents["leases"], origin.min_lease_ttl)
         text += restore_plan.compare_with_snapshot(step, {host: planned["found"][host] for host in planned["fates"]})
     step.extend_plan(text)
-    return {"disposal": planned, "text": run.plan["text"] + text}
+    return {"disposal": planned, "min_lease_ttl": min_lease_ttl, "text": run.plan["text"] + text}
 
 
 def _request_plan(step: Step) -> Result:

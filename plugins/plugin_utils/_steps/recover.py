@@ -11,6 +11,7 @@ from ...module_utils._core.backup.recovery import START
 from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, QUORUM_ALIVE, Refusal
 from ...module_utils._core.role.data import disposal, later_states, restoration
+from ...module_utils._core.role.data.new_origin import survivor_time
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import conditions, host_prerequisites
 from ...module_utils._core.role.run.requests import recovery_hosts
@@ -137,6 +138,7 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
     if is_trial:
         database = read_contents(file, file, stored_key_count(file))
         contents = restore_plan.describe_contents(step, result["snapshot"], database, file)
+        contents["current_at"] = survivor_time(survivor)
     else:
         contents = run.snapshot_contents
     return {**contents, **result, "file": file}

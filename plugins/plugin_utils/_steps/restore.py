@@ -14,6 +14,7 @@ from pathlib import Path
 from ...module_utils._core.records.snapshots import Restored
 from ...module_utils._core.role.clients.root_password import is_reset_confirmed
 from ...module_utils._core.role.data import earlier_restores, restoration, revision
+from ...module_utils._core.role.data.new_origin import new_origin
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import host_prerequisites
 from ...module_utils._core.role.run.group import first_host, query_host
@@ -47,6 +48,7 @@ def copy_binary(step: Step) -> Result:
 
 def _stage_call(run: Run) -> Call:
     """Returns the call that restores the host's copy of the snapshot beside the live data, with a rehearsal."""
+    origin = new_origin(run, run.plan["disposal"], plan.restored_cluster_id(run), run.plan["min_lease_ttl"])
     args = {
         "state": "staged",
         "snapshot": run.desired["snapshot_copy"],
@@ -57,6 +59,8 @@ def _stage_call(run: Run) -> Call:
         "release": run.observed["version"],
         "min_revision": plan.initial_revision(run, run.plan["disposal"]),
         "min_raft_index": plan.initial_raft_index(run, run.plan["disposal"]),
+        "min_lease_ttl": origin.min_lease_ttl,
+        "origin": {"name": origin.name, "restored_from": origin.restored_from, "replaces": dict(origin.replaces)},
         "root_password": run.root_password or None,
         "root_password_file": run.desired["credentials"].get("root_password_file") or None,
         "previous_root_password": run.previous_root_password or None,

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import time
 
+from ...module_utils._core.backup.leases import snapshot_time
 from ...module_utils._core.records.snapshots import ContentsData, HostFile
 from ...module_utils._core.role.data import restoration
 from ...module_utils._core.role.data.disposal import DataByHost
@@ -39,6 +40,8 @@ def describe_contents(
         "term": database["term"],
         "auth_revision": database["auth_revision"],
         "origin": database["origin"],
+        "leases": database["leases"],
+        "current_at": snapshot_time(snapshot["taken_at"], is_stale=snapshot["is_stale"]),
         "database_size": database["database_size"],
         "key_count": database["key_count"],
         # The password is compared in this process, so that no task's result has its hash.

@@ -14,7 +14,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_changes import Transaction
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_snapshot_restore import restore_member
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_snapshot_restore import (
+    MIN_LEASE_TTL,
+    restore_member,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 from etcd_testbed import Cluster, releases
@@ -67,6 +70,8 @@ def restored(
         "initial_cluster_token": "orders",
         "release": None,
         "bump_revision": BUMP,
+        "min_lease_ttl": MIN_LEASE_TTL,
+        "origin": None,
         "replace": False,
     }
     return restore_member({**given, **options}, check_mode)

@@ -47,3 +47,14 @@ def parse_origin(text: str, cluster_id: str = "") -> Origin:
     except (ValueError, LookupError, TypeError, AttributeError, OverflowError, RecursionError):
         return Origin()
     return origin if cluster_id in ("", origin.cluster_id) else Origin()
+
+
+def replaced_by_snapshot(
+    cluster_id: str, member_ids: t.Iterable[str], raft_index: int, origin_text: str
+) -> dict[str, int]:
+    """Returns the clusters that a restore succeeds, as far as its snapshot shows: its own, and those before it.
+
+    The snapshot's members stand for its cluster if the `cluster_id` is unknown.
+    """
+    own = dict.fromkeys([cluster_id] if cluster_id else member_ids, raft_index)
+    return {**parse_origin(origin_text, cluster_id).replaces, **own}

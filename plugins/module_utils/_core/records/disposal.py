@@ -19,6 +19,8 @@ class StoredData(t.TypedDict):
     revision: int | None
     compacted_revision: int | None
     raft_index: int | None
+    # The record of the restore that has created the data, or empty.
+    origin: str
     authentication: bool | None
     # The modification time of the database file, in seconds since the epoch.
     modified: float | None

@@ -39,10 +39,9 @@ class HostFile(t.TypedDict):
 
 
 class LeaseGroup(t.TypedDict):
-    """The leases of a snapshot that have one TTL: how many of them have keys, and the number of those keys."""
+    """The number of keys in a snapshot whose leases have one TTL."""
 
     ttl: int
-    used: int
     key_count: int
 
 

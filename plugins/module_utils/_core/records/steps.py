@@ -94,6 +94,8 @@ class Planned(PlanData, Conditions):
 
     is_checked: bool
     disposal: Disposal
+    # A restore revokes the leases with a lower TTL. It depends on the time, so it is computed once for all hosts.
+    min_lease_ttl: int
 
 
 class _Verified(t.TypedDict, total=False):

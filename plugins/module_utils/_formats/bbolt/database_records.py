@@ -35,7 +35,9 @@ _USER: _Schema = {1: _BYTES, 2: _BYTES, 3: _BYTES, 4: {1: _VARINT}}
 _ROLE: _Schema = {1: _BYTES, 2: {1: _VARINT, 2: _BYTES, 3: _BYTES}}
 _KEY_FIELD = 1
 _MOD_REVISION_FIELD = 3
+_ATTACHED_LEASE_FIELD = 6
 _LEASE_ID_FIELD = 1
+_TTL_FIELD = 2
 _VERSION_FIELD = 4
 _FIRST_VERSION = b"\x20\x01"
 _LEASE_ID_SIZE = 8
@@ -49,6 +51,7 @@ _PUT = rb"%b%b\x10%b\x18%b\x20%b" % (_REVISION, _SHORT_KEY, _NUMBER, _NUMBER, _N
 _is_revision = re.compile(_REVISION + b"t?", re.DOTALL).fullmatch
 _match_put = re.compile(_PUT, re.DOTALL).match
 _is_lease_field = re.compile(rb"\x30" + _NUMBER).fullmatch
+_may_end_with_lease = re.compile(rb"\x30[\x80-\xff]{0,9}[\0-\x7f]\Z").search
 _VALUE_TAG = 0x2A
 
 _VERSION = re.compile(rb"\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?")
@@ -125,6 +128,19 @@ def creates_key(content: Content, start: int, end: int) -> bool:
         if put:
             return put[0].endswith(_FIRST_VERSION)
     return _scan_message(_KEY_VALUE, content, start, end).get(_VERSION_FIELD) == 1
+
+
+def attached_lease(content: Content, start: int, end: int) -> int:
+    """Returns the lease ID of the put at `content[start:end]`; 0 without one, or for a deletion. Raises Malformed."""
+    # A fast path: the lease is the last field.
+    if not _may_end_with_lease(content[max(start, end - 1 - _MAX_VARINT_SIZE) : end]):
+        return 0
+    return _scan_message(_KEY_VALUE, content, start, end).get(_ATTACHED_LEASE_FIELD, 0)
+
+
+def lease_ttl(content: Content, start: int, end: int) -> int:
+    """Returns the granted TTL of the lease at `content[start:end]`. Raises Malformed."""
+    return _scan_message(_LEASE, content, start, end).get(_TTL_FIELD, 0)
 
 
 def _check_lease(key: bytes, content: Content, start: int, end: int) -> None:

@@ -45,7 +45,7 @@ def visit_versions(read_at: ReadAt, visit: t.Callable[[Version], None]) -> None:
     def visit_record(revision: bytes, content: Content, start: int, end: int) -> None:
         if start < end:
             main_revision, is_deletion = parse_revision_key(revision)
-            visit(Version(_read_key(content, start), main_revision, is_deletion, lambda: content[start:end]))
+            visit(Version(read_key(content, start), main_revision, is_deletion, lambda: content[start:end]))
 
     walk(read_at, {b"key": visit_record})
 
@@ -55,7 +55,7 @@ def parse_revision_key(revision_key: bytes) -> tuple[int, bool]:
     return int.from_bytes(revision_key[:_MAIN_REVISION_SIZE], "big"), len(revision_key) == _TOMBSTONE_SIZE
 
 
-def _read_key(content: Content, start: int) -> bytes:
+def read_key(content: Content, start: int) -> bytes:
     """Returns the key of the KeyValue message that begins at `start` in a page."""
     size, offset = read_varint(content[start : start + _MAX_PREFIX_SIZE], 1)
     return content[start + offset : start + offset + size]
@@ -91,7 +91,7 @@ class KeyCounter:
                 self._count += 1
         elif self._is_compacting:
             # Until the compaction is finished, a key may have any number of records.
-            key_hash = hash(_read_key(content, start))
+            key_hash = hash(read_key(content, start))
             if is_deletion:
                 self._hashes.discard(key_hash)
             else:

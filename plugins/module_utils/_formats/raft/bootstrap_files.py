@@ -5,7 +5,7 @@
 
 They match the output of `etcdutl snapshot restore` (etcd 3.7.0 etcdutl/snapshot/v3_snapshot.go saveWALAndSnap), and
 every release since 3.4 can start from them. Unlike the restore of 3.4 (etcd #20967), this never leaves the old
-cluster's members in the database.
+cluster's members in the database. The WAL can also revoke leases, which etcdutl cannot.
 """
 
 from __future__ import annotations
@@ -24,6 +24,8 @@ _CONFIGURATION_ENTRY = 1
 _ID = struct.Struct(">Q")
 _TERM = 1
 _NEVER = "0001-01-01T00:00:00Z"
+# With authentication, etcd checks that the user may delete a lease's keys, and rejects an outdated auth revision.
+_AS_ROOT = encode("RequestHeader", {"username": "root", "auth_revision": 2**63})
 
 # The revision bump for a restore: more revisions than are written between two snapshots.
 BUMP = 1_000_000_000
@@ -90,14 +92,20 @@ def restored_cluster(
     return new_cluster(initial_cluster, f"{token}-{sha256}-{bump}")
 
 
-def initial_wal(cluster: NewCluster, name: str) -> bytes:
-    """Returns a member's initial WAL: its metadata, and a committed entry that adds each member."""
+def initial_wal(cluster: NewCluster, name: str, revoked_leases: t.Sequence[int] = ()) -> bytes:
+    """Returns a member's initial WAL: its metadata, and committed entries that add the members and revoke the leases.
+
+    etcd applies these entries before it serves a client.
+    """
     last = cluster.raft_index
     records = [
         *((_ENTRY, _add_member_entry(index, member)) for index, member in enumerate(cluster.members, 1)),
-        (_STATE, encode("HardState", {"term": _TERM, "vote": cluster.voters[0], "commit": last})),
+        (_STATE, _hard_state(cluster, last)),
         (_SNAPSHOT, encode("SnapshotRecord", {"index": last, "term": _TERM, "conf_state": _conf_state(cluster)})),
     ]
+    if revoked_leases:
+        records += [(_ENTRY, _revoke_entry(index, lease_id)) for index, lease_id in enumerate(revoked_leases, last + 1)]
+        records.append((_STATE, _hard_state(cluster, last + len(revoked_leases))))
     return new_wal(cluster.member(name).member_id, cluster.cluster_id, records)
 
 
@@ -113,14 +121,14 @@ def new_wal(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, byte
         *content,
     ]
     checksum = 0
-    log = b""
+    frames = []
     for kind, data in records:
         checksum = crc32c(data, checksum)
         record: dict[str, t.Any] = {"type": kind, "crc": checksum}
         if data:
             record["data"] = data
-        log += encode_frame(encode("Record", record))
-    return log
+        frames.append(encode_frame(encode("Record", record)))
+    return b"".join(frames)
 
 
 def initial_snapshot(cluster: NewCluster) -> tuple[str, bytes]:
@@ -157,6 +165,16 @@ def _add_member_entry(index: int, member: InitialMember) -> bytes:
     change = {"id": 0, "type": 0, "node_id": member.member_id, "context": member.record.encode()}
     entry = {"Type": _CONFIGURATION_ENTRY, "Term": _TERM, "Index": index, "Data": encode("ConfChange", change)}
     return encode("Entry", entry)
+
+
+def _revoke_entry(index: int, lease_id: int) -> bytes:
+    """Encodes the Raft entry that revokes a lease, and so deletes its keys."""
+    request = {"lease_revoke": encode("LeaseRevokeRequest", {"ID": lease_id}), "header": _AS_ROOT}
+    return encode("Entry", {"Type": 0, "Term": _TERM, "Index": index, "Data": encode("InternalRaftRequest", request)})
+
+
+def _hard_state(cluster: NewCluster, commit: int) -> bytes:
+    return encode("HardState", {"term": _TERM, "vote": cluster.voters[0], "commit": commit})
 
 
 def _conf_state(cluster: NewCluster) -> dict[str, t.Any]:

@@ -39,6 +39,7 @@ def describe_data(data_dir: str, wal_dir: str) -> dict[str, t.Any]:
         "revision": content.revision if content else None,
         "compacted_revision": content.compacted_revision if content else None,
         "raft_index": content.consistent_index if content else None,
+        "origin": content.origin if content else "",
         "authentication": content.auth_enabled if content else None,
         "modified": os.path.getmtime(database) if os.path.exists(database) else None,
         "size": os.path.getsize(database) if os.path.exists(database) else None,

@@ -7,9 +7,12 @@ from __future__ import annotations
 
 import os
 import typing as t
+from collections import Counter
 
 from ..._core.backup.snapshots import Snapshot
+from ..._core.records.snapshots import LeaseGroup
 from ..._formats.bbolt.database_content import read_content
+from ..._formats.bbolt.leases import Lease, read_leases
 from ..backup.snapshot_records import snapshot_data, time_text
 from ..data.database_file import open_database
 from .root_password import read_root_hash
@@ -27,6 +30,7 @@ class Contents(t.TypedDict):
     term: int
     auth_revision: int
     origin: str
+    leases: list[LeaseGroup]
     database_size: int
     key_count: int | None
     root_hash: str | None
@@ -36,6 +40,7 @@ def read_contents(file: str, unpacked: str, key_count: int | None) -> Contents:
     """Describes the snapshot `unpacked`, with the modification time of the original `file`. Raises OSError."""
     with open_database(unpacked) as (read_at, _size, _in_use):
         database = read_content(read_at)
+        leases = read_leases(read_at)
     root_hash = read_root_hash(unpacked)
     return {
         "modified": time_text(os.path.getmtime(file)),
@@ -43,10 +48,18 @@ def read_contents(file: str, unpacked: str, key_count: int | None) -> Contents:
         "term": database.known_term,
         "auth_revision": database.auth_revision or 0,
         "origin": database.origin,
+        "leases": _group_by_ttl(leases),
         "database_size": database.size,
         "key_count": key_count,
         "root_hash": None if root_hash is None else root_hash.hex(),
     }
+
+
+def _group_by_ttl(leases: t.Iterable[Lease]) -> list[LeaseGroup]:
+    key_counts: Counter[int] = Counter()
+    for lease in leases:
+        key_counts[lease.ttl] += lease.key_count
+    return [{"ttl": ttl, "key_count": key_count} for ttl, key_count in key_counts.items() if key_count]
 
 
 def describe_snapshot(snapshot: Snapshot) -> dict[str, t.Any]:

@@ -111,6 +111,9 @@ def _is_staged(request: RestoreRequest) -> bool:
     content = read_database_file(path)
     if content is None or content.problems:
         return False
+    # The origin also shows which leases the staged WAL revokes.
+    if member.origin and content.origin != member.origin.text:
+        return False
     # The IDs depend on neither the revision, the Raft index nor the password, so an earlier run may have used others.
     expected = member.revision, member.cluster.raft_index, member.root_hash or read_root_hash(member.snapshot.path)
     return (content.revision, content.consistent_index, read_root_hash(path)) == expected

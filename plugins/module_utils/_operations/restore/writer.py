@@ -10,9 +10,11 @@ import shutil
 import struct
 import typing as t
 
+from ..._core.backup.origin import Origin
 from ..._core.backup.snapshots import Snapshot
 from ..._formats.bbolt.database import ReadAt
 from ..._formats.bbolt.database_changes import Transaction
+from ..._formats.bbolt.database_content import ORIGIN_KEY
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.raft.bootstrap_files import (
     WAL_NAME,
@@ -44,6 +46,9 @@ class NewMember(t.NamedTuple):
     disable_authentication: bool = False
     # Replaces the hash of the root password.
     root_hash: bytes | None = None
+    origin: Origin | None = None
+    # The IDs of the leases to revoke, in the same order on all members.
+    revoked_leases: tuple[int, ...] = ()
 
     @property
     def revision(self) -> int:
@@ -69,7 +74,8 @@ def write_member(new_member: NewMember, member: str, wal: str, is_temporary: boo
     _write_file(os.path.join(snap, name), content)
     if not is_temporary:
         flush(os.path.join(snap, "db"), os.path.join(snap, name))
-    _write_file(os.path.join(wal, WAL_NAME), initial_wal(new_member.cluster, new_member.name), WAL_SEGMENT_BYTES)
+    log = initial_wal(new_member.cluster, new_member.name, new_member.revoked_leases)
+    _write_file(os.path.join(wal, WAL_NAME), log, WAL_SEGMENT_BYTES)
     if not is_temporary:
         flush(os.path.join(wal, WAL_NAME))
 
@@ -102,6 +108,8 @@ def _restore_transaction(new_member: NewMember, read_at: ReadAt) -> Transaction:
     cluster.pop(b"downgrade", None)
     database.replace(b"cluster", cluster)
     meta = {**database.values(b"meta"), **raft_state(new_member.cluster)}
+    if new_member.origin:
+        meta[ORIGIN_KEY] = new_member.origin.text.encode()
     if new_member.bump:
         # Like `etcdutl snapshot restore --bump-revision --mark-compacted`, this invalidates watchers and caches
         # (etcdutl/snapshot/v3_snapshot.go modifyLatestRevision).

@@ -1,0 +1,51 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which leases a restore revokes."""
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import leases
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.leases import ABOVE_EVERY_TTL
+
+GROUPS = [{"ttl": 30, "key_count": 1}, {"ttl": 200, "key_count": 4}, {"ttl": 9_000_000_000, "key_count": 10}]
+
+
+@pytest.mark.parametrize(
+    ("taken_at", "is_stale", "expected"),
+    [
+        ("1970-01-01T00:01:00Z", False, 60),
+        ("1970-01-01T00:01:00Z", None, 60),
+        ("1970-01-01T00:01:00Z", True, 0),
+        (None, None, 0),
+        ("Monday", False, 0),
+    ],
+)
+def test_snapshot_has_a_time_only_if_its_data_was_current_then(taken_at, is_stale, expected):
+    assert leases.snapshot_time(taken_at, is_stale) == expected
+
+
+@pytest.mark.parametrize(
+    ("current_at", "size", "expected"),
+    [
+        pytest.param(5000, 0, 120, id="just taken"),
+        pytest.param(1400, 0, 3720, id="an hour old"),
+        pytest.param(8600, 0, 3720, id="an hour in the future"),
+        pytest.param(5000, 1 << 30, 223, id="large"),
+        pytest.param(0, 0, ABOVE_EVERY_TTL, id="unknown"),
+    ],
+)
+def test_lease_must_outlast_the_age_and_the_restore(current_at, size, expected):
+    assert leases.min_lease_ttl(current_at, 5000, size) == expected
+
+
+@pytest.mark.parametrize(
+    ("min_ttl", "expected"),
+    [
+        (30, ""),
+        (200, "Leases with a TTL below 200 s are revoked, because they may have expired. That deletes 1 key."),
+        (201, "Leases with a TTL below 201 s are revoked, because they may have expired. That deletes 5 keys."),
+        (ABOVE_EVERY_TTL, "All leases are revoked, because the age of the data is unknown. That deletes 15 keys."),
+    ],
+)
+def test_plan_counts_the_keys_that_are_deleted(min_ttl, expected):
+    assert leases.plan_text(GROUPS, min_ttl).split() == expected.split()
