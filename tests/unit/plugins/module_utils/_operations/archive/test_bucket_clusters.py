@@ -36,7 +36,7 @@ def add_successor(bucket, entries, directory="n1", origin=ORIGIN, **options):
 
 
 def highest_revision(bucket):
-    return max(state.revision for state in bucket.selected.family)
+    return max(state.revision for state in (*bucket.selected.states, *bucket.selected.others))
 
 
 @pytest.mark.parametrize("skew", [0, -86400])
