@@ -23,6 +23,7 @@ NOTHING_FOUND = {
     "hidden": {"group_count": 0, "key_count": 0, "patterns": [], "has_more_patterns": False},
     "writes": [],
     "write_count": 0,
+    "lost_puts": None,
     "collectors": [],
     "times": {},
 }

@@ -153,7 +153,8 @@ def restore_keys(cluster):
     cluster.delete_prefix("/plain/")
     cluster.put("/plain/later", "third")
     with undisturbed(cluster):
-        listing = play_in_shell(cluster, "restore_keys", "--check", restore_from=snapshot, restore_keys="*")
+        variables = {"restore_from": snapshot, "restore_keys": "*", "accept": "later_writes_exist"}
+        listing = play_in_shell(cluster, "restore_keys", "--check", **variables)
         (command,) = {command for command in undo_commands(listing) if "/plain/" in command}
         assert "/plain/replayed" in run_in_shell(cluster, f"{command} --check")
         assert [cluster.get(key) for key in keys] == [None, None, "third"]

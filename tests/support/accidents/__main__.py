@@ -81,7 +81,9 @@ def recording(cluster, name, command, existing=()):
 
     def add(write):
         key = write.key.decode()
-        requests.append(recordings.Request(write.entry - start, action_of(write), key, write.range_end.decode()))
+        # The revocation of a lease has no key.
+        if key:
+            requests.append(recordings.Request(write.entry - start, action_of(write), key, write.range_end.decode()))
 
     end = last_index(cluster)
     data_dir = cluster.leader.data_dir

@@ -15,7 +15,8 @@ from .continuation import data_request, write_operations
 class LoggedWrite(t.NamedTuple):
     """A put or a deletion in the WAL, with the index of its `entry`.
 
-    `value` is None for a deletion. `is_update` means that the transaction requires the key to exist.
+    `value` is None for a deletion. `is_update` means that the transaction requires the key to exist. The revocation
+    of a lease is a deletion with a `lease` and without a key.
     """
 
     entry: int
@@ -24,6 +25,7 @@ class LoggedWrite(t.NamedTuple):
     range_end: bytes
     value: bytes | None
     is_update: bool
+    lease: int = 0
 
 
 class WriteReader(CommittedReader):
@@ -44,6 +46,9 @@ def _writes_of(entry: Fields) -> t.Iterator[LoggedWrite]:
     """Yields the puts and deletions in a Raft entry, including those in both branches of a transaction."""
     request = data_request(entry) or {}
     user = decode("RequestHeader", request.get("header", b"")).get("username", "")
+    revoked = decode("LeaseRevokeRequest", request.get("lease_revoke", b"")).get("ID")
+    if revoked:
+        yield LoggedWrite(entry["Index"], user, b"", b"", None, is_update=False, lease=revoked)
     guards = decode("LoggedGuards", request.get("txn", b"")).get("compare", ())
     # A guard without a result tests for equality, and only an existing key has a mod_revision.
     existing = {guard.get("key") for guard in guards if guard.get("mod_revision") and "result" not in guard}
@@ -55,4 +60,5 @@ def _writes_of(entry: Fields) -> t.Iterator[LoggedWrite]:
             fields = decode("DeleteRangeRequest", content)
             value = None
         key = fields.get("key", b"")
-        yield LoggedWrite(entry["Index"], user, key, fields.get("range_end", b""), value, key in existing)
+        range_end = fields.get("range_end", b"")
+        yield LoggedWrite(entry["Index"], user, key, range_end, value, key in existing, fields.get("lease", 0))

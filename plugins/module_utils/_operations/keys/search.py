@@ -10,7 +10,8 @@ import typing as t
 from ..._core.archive.target import period_text
 from ..._core.keys.accidents import Accidents, SelectedWrites
 from ..._core.keys.kubernetes.collector import Collectors
-from ..._core.keys.kubernetes.layout import MANAGER_LEASE
+from ..._core.keys.kubernetes.layout import MANAGER_LEASE, Layout
+from ..._core.keys.later_puts import LaterPuts
 from ..._core.keys.patterns import Selection
 from ..._core.keys.writes import Write
 from ..._core.records.keys import DeletionData, SearchData
@@ -33,10 +34,18 @@ class Search:
         )
         self._collectors = Collectors(holders, Selection(patterns), source_entry, outline.extensions)
         self._selected = SelectedWrites(patterns)
+        self._later_puts = LaterPuts(Selection(patterns), outline.checksums, Layout(holders, outline.extensions))
 
     def add(self, logged: LoggedWrite, is_bulk: bool = False) -> None:
         """Processes the next write. `is_bulk` is as in Write."""
+        if logged.lease and logged.value is None:
+            self._later_puts.revoke(logged.lease)
+            return
         write = _without_value(logged, is_bulk)
+        if logged.value is None:
+            self._later_puts.delete(write)
+        else:
+            self._later_puts.put(write, logged.value, logged.lease)
         self._accidents.add(write)
         self._selected.add(write)
         self._collectors.add(write)
@@ -50,6 +59,7 @@ class Search:
             "hidden": hidden,
             "writes": self._selected.shown(),
             "write_count": self._selected.count,
+            "lost_puts": self._later_puts.finish(deletions),
             "collectors": sorted(self._collectors.found),
             "times": {},
         }

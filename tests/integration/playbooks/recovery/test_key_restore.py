@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 import subprocess
 
 import pytest
@@ -30,7 +31,7 @@ PASSWORD = "the-root-secret"
 SECRETS = {VALUE: "a value", PASSWORD: "the root password", PEM_LABEL: "a private key"}
 QUOTA = 16 * 1024 * 1024
 ODD_PREFIX = "/odd\x1b[31m\a\n*'\"\\ {{ 6 * 7 }}$HOME/"
-BACKED_UP = ("/app/", "/host/", "/config/", "/selected/", "/minority/", "/typo/")
+BACKED_UP = ("/app/", "/host/", "/config/", "/selected/", "/minority/", "/typo/", "/updated/")
 TEMPORARY_FILES = "find /tmp /var/tmp /root -xdev -type f; find /tmp /var/tmp /run -name 'quorum-etcd-scratch-*'"
 FILES_WITH_VALUES = f"grep -rls {VALUE} /etc/etcd /run /var/backups /var/lib/*etcd /var/log --exclude-dir=member; true"
 
@@ -192,7 +193,7 @@ def test_special_characters_in_a_name_reach_neither_the_terminal_nor_a_template(
     write(site, numbered(ODD_PREFIX, 20))
     write(site, numbered(neighbor, 1))
     delete(site, ODD_PREFIX)
-    listing = play_in_shell(site, "restore", "--check", *source, restore_keys="*")
+    listing = play_in_shell(site, "restore", "--check", *source, restore_keys="*", accept="later_writes_exist")
     delete(site, neighbor)
     (command,) = {command for command in undo_commands(listing) if "/odd" in command}
     output = run_in_shell(site, command)
@@ -210,6 +211,21 @@ def test_the_backup_of_a_host_is_a_source(site):
     (command,) = {command for command in undo_commands(listing) if "/host/" in command}
     run_in_shell(site, command)
     assert values(site, "/host/") == expected
+
+
+@pytest.mark.follows("later_writes_exist")
+def test_the_backup_alone_is_refused_if_the_deleted_keys_were_put_since(site, source):
+    expected = numbered("/updated/", 10, f"{VALUE}-later")
+    write(site, expected)
+    delete(site, "/updated/")
+    start = revision(site)
+    arguments = site.arguments("restore_keys", *source, restore_keys="/updated/*")
+    refused = run_in_shell(site, shlex.join(["ansible-playbook", *arguments]), succeeds=False)
+    assert ("later_writes_exist" in refused, revision(site)) == (True, start)
+    assert leaks(refused, SECRETS) == {}
+    (command,) = undo_commands(refused)
+    run_in_shell(site, command)
+    assert values(site, "/updated/") == expected
 
 
 @pytest.mark.follows("keys_differ")
@@ -288,7 +304,8 @@ def test_the_first_host_may_be_unreachable(site, source, monkeypatch):
     delete(site, "/minority/")
     monkeypatch.setitem(site.hostvars, "n1", {**site.hostvars["n1"], **CLOSED_PORT})
     assert undo_commands(play_in_shell(site, "restore_keys", *source))
-    listing = play_in_shell(site, "restore_keys", "--check", *source, restore_keys="/minority/*")
+    variables = {"restore_keys": "/minority/*", "accept": "later_writes_exist"}
+    listing = play_in_shell(site, "restore_keys", "--check", *source, **variables)
     (command,) = undo_commands(listing)
     run_in_shell(site, command)
     assert values(site, "/minority/") == expected

@@ -9,10 +9,10 @@ import shlex
 import typing as t
 
 from ...keys.patterns import EXCEPT, as_variable
-from ...keys.restore import count_writes
+from ...keys.restore import count_writes, describe_key_count
 from ...options.command_line import extra_variable
 from ...output.lines import wrap
-from ...records.keys import ConflictData, Outcomes
+from ...records.keys import ConflictData, LostPutsData, Outcomes
 from ..run.state import Run
 
 
@@ -44,6 +44,19 @@ def omitted_lines(run: Run) -> list[str]:
     if not omitted:
         return []
     return wrap(f"Add these arguments of this run, which are not shown because they may hold secrets: {omitted}.")
+
+
+def later_puts_text(run: Run, lost: LostPutsData) -> str:
+    """Returns the command that repeats this run with the puts since the backup, and what even that leaves out."""
+    options = run.options
+    variables = {"restore_until": lost["until"], "accept": ",".join(options["accept"])}
+    command = restore_command(run, options["restore_from"], options["restore_keys"], variables)
+    note = "Keys that were deleted before that entry do not return."
+    if lost["left"]["count"]:
+        note += f" The command lacks the last put to {describe_key_count(lost['left'])}. Restore such keys first."
+    notes = wrap(f"{note} Without a target, --check lists each deletion with its command.")
+    title = "To restore the keys as they were just before their deletion:"
+    return "\n".join(["", title, f"    {command}", *notes, *omitted_lines(run), ""])
 
 
 def without_conflicts_text(run: Run, conflicts: t.Sequence[ConflictData], outcomes: Outcomes) -> str:

@@ -10,10 +10,11 @@ import typing as t
 from ...keys import restore as keys
 from ...keys.kubernetes import collector
 from ...keys.kubernetes.conflicts import conflicts_text
+from ...keys.later_puts import MAX_KEYS
 from ...keys.patterns import patterns_text
 from ...keys.restore import SHOWN_NAMES, count_text, describe_key_count, first_names
 from ...output.lines import wrap
-from ...records.keys import ConflictData, Outcomes
+from ...records.keys import ConflictData, LostPutsData, Outcomes
 from ...records.snapshots import HostFile
 from ...refusals import refusal as codes
 from ...refusals.failure import VERIFICATION_FAILED, Failure
@@ -44,6 +45,21 @@ def check_same_selection(run: Run) -> t.Iterator[Refusal]:
     if len(selections) > 1 and any(host.operation.copies_keys for host in hosts):
         message = "etcd_cluster_restore_keys differs between the hosts of the group"
         yield Refusal(codes.INVALID_VARIABLE, message, "Set it as an extra variable, or for the whole group.")
+
+
+def check_later_puts(run: Run, lost: LostPutsData) -> t.Iterator[Refusal]:
+    """Refuses to restore the backup's state of keys that were put again, unless the user has named a state."""
+    if run.options["restore_until"] or run.options["restore_revision"]:
+        return
+    cause = f"more than {MAX_KEYS} selected keys, and may then have deleted some of them"
+    if lost["keys"]["count"]:
+        cause = f"and then deleted {'at least ' if lost['may_have_more'] else ''}{describe_key_count(lost['keys'])}"
+    accepted = ",".join([*run.options["accept"], codes.LATER_WRITES_EXIST])
+    yield Refusal(
+        codes.LATER_WRITES_EXIST,
+        f"since the backup, clients have put {cause}. Such a key would return with an old value, or not at all",
+        f"To keep those puts, run the command above. To lose them instead, add -e etcd_cluster_accept={accepted}.",
+    )
 
 
 def source_of(run: Run, has_other_history: bool) -> keys.Source:

@@ -48,7 +48,19 @@ def test_overwritten_and_uncommitted_entries_have_no_writes():
     log.state(1, term=2)
     for index, key, term in ((2, b"lost", 2), (3, b"lost", 2), (2, b"kept", 3), (3, b"uncommitted", 3)):
         log.entry(index, data(delete(key), "app"), term=term)
-    assert logged_writes(log, 2) == [(1, "root", b"first", b"", b"v", False), (2, "app", b"kept", b"", None, False)]
+    assert logged_writes(log, 2) == [
+        (1, "root", b"first", b"", b"v", False, 0),
+        (2, "app", b"kept", b"", None, False, 0),
+    ]
+
+
+def test_a_put_and_a_revocation_name_their_lease():
+    log = LogBytes()
+    log.entry(1, data({"put": encode("PutRequest", {"key": b"a", "lease": -7})}))
+    log.entry(2, data({"lease_revoke": encode("LeaseRevokeRequest", {"ID": -7})}))
+    log.entry(3, data({"lease_revoke": b""}))
+    found = [(write.key, write.value, write.lease) for write in logged_writes(log, 3)]
+    assert found == [(b"a", b"", -7), (b"", None, -7)]
 
 
 @pytest.mark.parametrize(("mod_revision", "is_update"), [(0, False), (7, True)])

@@ -131,6 +131,7 @@ BUILT = {
     keys.HiddenData,
     keys.KeyCount,
     keys.KeyHistoryData,
+    keys.LostPutsData,
     keys.OwnedData,
     keys.SearchData,
     keys.WriteData,
