@@ -33,11 +33,12 @@ def lease(holder, renewed_at=0):
     return b"k8s\0" + encode("KubernetesLeaseEnvelope", {"raw": {"spec": spec}})
 
 
-def stored_as(encoding, kind, **fields):
+def stored_as(encoding, kind, uid="u", owners=(), **fields):
     """Returns an object with these fields, as `json` or as the Protobuf message `kind`."""
+    identity = {"uid": uid, "ownerReferences": [{"uid": owner} for owner in owners]}
     if encoding == "json":
-        return json.dumps({"metadata": {"uid": "u"}, **fields}, default=_base64).encode()
-    metadata = encode("KubernetesObject", {"metadata": {"uid": "u"}})
+        return json.dumps({"metadata": identity, **fields}, default=_base64).encode()
+    metadata = encode("KubernetesObject", {"metadata": identity})
     return b"k8s\0" + encode("KubernetesUnknown", {"raw": metadata + encode(kind, fields)})
 
 

@@ -342,6 +342,11 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "adminAccess": Field(5, BOOL),
         "shareID": Field(9, STRING),
     },
+    # k8s.io/api apps/v1/generated.proto
+    "StatefulSet": {"spec": Field(2, "StatefulSetSpec")},
+    "StatefulSetSpec": {"volumeClaimTemplates": Field(4, "ClaimTemplate", repeated=True)},
+    "ClaimTemplate": {"metadata": Field(1, "KubernetesName")},
+    "KubernetesName": {"name": Field(1, STRING)},
 }
 
 

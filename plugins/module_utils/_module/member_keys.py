@@ -130,7 +130,8 @@ def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
     warnings += review.warnings()
     warnings += _run_check(params, lambda: rules.check_quota(cluster, size, params["quota"], keyspace.safe_revision))
     os.replace(f"{staging}.plan", staging)
-    found = {"owned": list(review.owned()), "conflicts": conflicts.search()}
+    with open(staging, "rb") as plan:
+        found = {"owned": list(review.owned()), "conflicts": conflicts.search(read_writes(plan))}
     return {"outcomes": outcomes, **found, "managers": managers, "warnings": [*warnings, *conflicts.warnings()]}
 
 

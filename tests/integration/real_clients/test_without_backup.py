@@ -134,6 +134,48 @@ def test_a_restored_object_takes_no_address_port_or_volume_of_a_newer_one(site):
     assert site.kubectl.uids(objects) == everything
 
 
+def test_the_rest_creates_no_empty_claim_in_place_of_an_omitted_one(site):
+    space = Namespace(site.api_server, "stateful")
+    space.create()
+    storage = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
+    claim = {**storage, "resources": {"requests": {"storage": "1Gi"}}}
+    pod = {"containers": [{"name": "main", "image": "never-pulled"}]}
+    disks = ("of-set", "of-pod")
+    for disk in disks:
+        volume = {**storage, "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/data"}}
+        create(site, "PersistentVolume", disk, spec=volume)
+    templates = [{"metadata": {"name": "data"}, "spec": {**claim, "volumeName": "of-set"}}]
+    # By its name alone, the second could have the claim `data-main-db-0` too.
+    for name, claims in (("main-db", templates), ("db", [])):
+        template = {"metadata": {"labels": {"app": name}}, "spec": pod}
+        spec = {"selector": {"matchLabels": {"app": name}}, "template": template, "volumeClaimTemplates": claims}
+        create(site, "StatefulSet", name, "stateful", "apps/v1", spec=spec)
+    ephemeral = {"name": "scratch", "ephemeral": {"volumeClaimTemplate": {"spec": {**claim, "volumeName": "of-pod"}}}}
+    site.kubectl.wait_for("pods -n stateful", 2)
+    create(site, "Pod", "single", "stateful", spec={**pod, "volumes": [ephemeral]})
+    site.kubectl.wait_for("pvc -n stateful", 2)
+    site.kubectl("wait -n stateful pvc --all --for=jsonpath={.status.phase}=Bound")
+    objects = "statefulsets,pods,pvc -n stateful"
+    everything = site.kubectl.uids(objects)
+    space.delete()
+    command = command_for(site, "/stateful/")
+
+    for disk in disks:
+        site.kubectl(f"""patch pv {disk} --type json -p '[{{"op": "remove", "path": "/spec/claimRef"}}]'""")
+        create(site, "PersistentVolumeClaim", disk, spec={**claim, "volumeName": disk})
+        site.kubectl(f"wait pvc/{disk} --for=jsonpath={{.status.phase}}=Bound")
+    site.restart_manager()
+
+    run_in_shell(site, commands_in(run_in_shell(site, command, succeeds=False))[0])
+    assert site.kubectl.uids(objects).keys() == {"StatefulSet/db", "Pod/db-0"}
+
+    site.kubectl("delete pvc of-set of-pod")
+    for disk in disks:
+        site.kubectl(f"""patch pv {disk} --type json -p '[{{"op": "remove", "path": "/spec/claimRef"}}]'""")
+    run_in_shell(site, command)
+    assert site.kubectl.uids(objects) == everything
+
+
 def take_exclusive_values(site, name):
     """Creates objects of this name with a Pod CIDR, a short name, a device and a health check port."""
     create(site, "Node", name, spec={"podCIDRs": ["10.244.1.0/24"]})
@@ -158,7 +200,9 @@ def test_the_other_exclusive_values_are_read_from_real_objects(site):
     take_exclusive_values(site, "newer")
     backup = str(max(site.folder.glob("etcd-backups/etcd/*.db")))
 
-    refused = site.failure("restore_keys", restore_from=backup, restore_keys=["*/older", "*/older.example.org"])
+    # Controllers may have updated the objects since the backup.
+    source = {"restore_from": backup, "accept": "later_writes_exist"}
+    refused = site.failure("restore_keys", restore_keys=["*/older", "*/older.example.org"], **source)
 
     assert refused["refusal"]["code"] == "allocation_conflict"
     for value in ("10.244.1.0/24", "short.example.org", "example.org/node1/gpu-0", "30001"):

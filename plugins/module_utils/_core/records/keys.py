@@ -96,7 +96,10 @@ class KeyHistoryData(SearchData):
 
 
 class ConflictData(t.TypedDict):
-    """A value that the Kubernetes object `restored` had, and `holder` has now. `patterns` select what would take it."""
+    """A value that the Kubernetes object `restored` had, and `holder` has now.
+
+    `patterns` select what would take it, and what must be left out together with a volume claim.
+    """
 
     value: str
     restored: str

@@ -10,12 +10,14 @@ from collections import defaultdict
 
 from ..._core.keys import restore as rules
 from ..._core.keys.kubernetes.allocations import RESOURCES, SERVICES, Allocation, allocations_of
+from ..._core.keys.kubernetes.claims import STATEFUL_SETS
 from ..._core.keys.kubernetes.conflicts import Conflicts, is_reassigned
-from ..._core.keys.kubernetes.layout import Layout, ObjectKey
+from ..._core.keys.kubernetes.layout import CLAIMS, Layout, ObjectKey
 from ..._core.keys.restore import Record, Tally
 from ..._core.records.keys import ConflictData
 from ..._formats.kubernetes_objects import read_object
 from .keyspace import Keyspace
+from .kubernetes import metadata_of
 
 
 class ConflictSearch:
@@ -40,6 +42,8 @@ class ConflictSearch:
             return rules.REASSIGNED if is_reassigned(restored or (), live or ()) else outcome
         if outcome in (rules.CREATE, rules.OVERWRITE):
             self._add_restored(record, parts)
+        if outcome == rules.CREATE and parts.resource == CLAIMS:
+            self._conflicts[parts.root].missing_claims.add(record.key)
         return outcome
 
     def add_present(self, record: Record) -> None:
@@ -50,14 +54,18 @@ class ConflictSearch:
             if value:
                 self._add_restored(record._replace(value=value), parts)
 
-    def search(self) -> list[ConflictData]:
-        """Reads the cluster's objects that could have the values of the added records, and returns the conflicts."""
-        found = []
+    def search(self, writes: t.Iterable[Record] = ()) -> list[ConflictData]:
+        """Reads the cluster's objects that could have the values of the added records, and returns the conflicts.
+
+        If a claim has one, its patterns include those of the planned `writes` that must be left out with it.
+        """
         for root, resources in sorted(self._resources.items()):
             for resource in sorted(resources):
                 self._compare_live(self._conflicts[root], root + resource)
-            found += self._conflicts[root].found()
-        return found
+        if any(conflicts.has_omitted_claims() for conflicts in self._conflicts.values()):
+            for record in writes:
+                self._add_claim_user(record)
+        return [conflict for root in sorted(self._resources) for conflict in self._conflicts[root].found()]
 
     def warnings(self) -> t.Iterator[str]:
         """Yields warnings about the objects that the search could not read."""
@@ -72,6 +80,16 @@ class ConflictSearch:
         self._conflicts[parts.root].add_restored(record.key, restored, record.is_write)
         if restored:
             self._resources[parts.root].update((parts.resource, *RESOURCES[parts.resource].counterparts))
+
+    def _add_claim_user(self, record: Record) -> None:
+        parts = self._layout.parse(record.key)
+        metadata = metadata_of(record.value)
+        if not (parts and metadata):
+            return
+        users = self._conflicts[parts.root].claim_users
+        users.add(record.key, parts, metadata)
+        if parts.resource.endswith(STATEFUL_SETS):
+            users.add_templates(record.key, parts, read_object(record.value, "StatefulSet") or {})
 
     def _compare_live(self, conflicts: Conflicts, prefix: bytes) -> None:
         for key, value in self._keyspace.read_prefix(prefix):

@@ -17,6 +17,7 @@ from ...refusals.advice import advise
 from ...refusals.refusal import Refusal
 from ..patterns import exact_pattern, printable
 from .allocations import CLAIM, POD_RANGE, Allocation
+from .claims import ClaimUsers
 from .layout import Layout
 
 _NAMED_CONFLICTS = 10
@@ -27,6 +28,9 @@ class Conflicts:
 
     def __init__(self, layout: Layout) -> None:
         self._layout = layout
+        # The claims to restore that the cluster lacks, and the objects that are left out with them.
+        self.missing_claims: set[bytes] = set()
+        self.claim_users = ClaimUsers()
         self._restored: set[bytes] = set()
         # For each kind and value, the holder in the source and the restored keys that record it.
         self._wanted: dict[str, dict[str, list[tuple[bytes, bytes]]]] = defaultdict(lambda: defaultdict(list))
@@ -52,6 +56,10 @@ class Conflicts:
                     if holder != live.holder:
                         self._found[Allocation(live.kind, value, holder), live.holder].add(key)
 
+    def has_omitted_claims(self) -> bool:
+        """Returns whether `found` needs the objects to restore in `claim_users`."""
+        return any(self.missing_claims & self._keys_of(wanted, keys) for (wanted, _holder), keys in self._found.items())
+
     def found(self) -> list[ConflictData]:
         """Returns the conflicts. Each has the keys that take the value, or record another value of the same holder."""
         return [
@@ -59,10 +67,18 @@ class Conflicts:
                 "value": f"{wanted.kind} {printable(wanted.value.encode())}",
                 "restored": printable(wanted.holder),
                 "holder": printable(live_holder),
-                "patterns": self._patterns(keys | self._keys_by_holder[wanted.holder]),
+                "patterns": self._patterns(self._with_claim_users(self._keys_of(wanted, keys))),
             }
             for (wanted, live_holder), keys in sorted(self._found.items())
         ]
+
+    def _keys_of(self, wanted: Allocation, keys: set[bytes]) -> set[bytes]:
+        return keys | self._keys_by_holder[wanted.holder]
+
+    def _with_claim_users(self, keys: set[bytes]) -> set[bytes]:
+        users = self.claim_users.left_out_with(keys & self.missing_claims)
+        # Kubernetes would release the volume of a claim that is left out, and perhaps delete it.
+        return keys.union(users, *(self._keys_by_holder[key] for key in users))
 
     def _patterns(self, keys: set[bytes]) -> list[str]:
         """Returns the patterns for restored objects. Those for a CRD include its custom resources."""

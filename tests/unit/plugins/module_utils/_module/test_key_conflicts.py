@@ -169,6 +169,83 @@ def test_the_address_of_a_service_is_left_out_with_it(planner):
     assert [conflict["patterns"] for conflict in planned["conflicts"]] == [[f"/registry/{ADDRESS}", f"/registry/{OLD}"]]
 
 
+SET, POD, OWNER = "statefulsets/shop/db", "pods/shop/db-0", "example.com/databases/shop/db"
+FIRST, SECOND = (f"persistentvolumeclaims/shop/data-db-{ordinal}" for ordinal in (0, 1))
+
+
+def stateful_set(*templates):
+    return "StatefulSet", {"spec": {"volumeClaimTemplates": [{"metadata": {"name": name}} for name in templates]}}
+
+
+def owned(*owners, value=("", {})):
+    return value[0], {**value[1], "owners": owners}
+
+
+def left_out(planner, source, live=(), **options):
+    """Returns what is left out with the claim FIRST, whose volume another claim has. An object's UID is its key."""
+    objects = {
+        key: value if isinstance(value, bytes) else (value[0], {**value[1], "uid": key})
+        for key, value in {FIRST: claim("disk"), **source}.items()
+    }
+    (conflict,) = planner(objects, {NEW_CLAIM: claim("disk"), **dict(live)}, **options)["conflicts"]
+    return {pattern.removeprefix("/registry/") for pattern in conflict["patterns"]} ^ {FIRST}
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        pytest.param(
+            {SET: stateful_set("logs", "data"), POD: owned(SET), "controllerrevisions/shop/db-1": owned(SET)},
+            id="StatefulSet",
+        ),
+        pytest.param({SET: ENCRYPTED}, id="encrypted StatefulSet"),
+        pytest.param({"apps.example.com/statefulsets/shop/db": ("", stateful_set("data")[1])}, id="other API group"),
+        pytest.param({FIRST: owned(POD, value=claim("disk")), POD: owned()}, id="ephemeral volume"),
+        pytest.param(
+            {FIRST: owned(POD, value=claim("disk")), POD: owned(SET), SET: stateful_set()}, id="ephemeral in a set"
+        ),
+        pytest.param(
+            {OWNER: owned(), SET: owned(OWNER, value=stateful_set("data")), "secrets/shop/db": owned(OWNER)},
+            id="operator",
+        ),
+        pytest.param(
+            {SET: stateful_set("data"), SECOND: owned(SET, value=claim("newer")), NEW_VOLUME: volume(SECOND)},
+            id="owned claim and its volume",
+        ),
+        pytest.param({SET: owned(OWNER, value=stateful_set("data")), OWNER: owned(SET)}, id="cycle"),
+    ],
+)
+def test_what_would_create_an_omitted_claim_anew_is_left_out_with_its_dependents(planner, source):
+    assert left_out(planner, source) == source.keys() - {FIRST}
+
+
+def test_what_would_not_create_an_omitted_claim_is_restored(planner):
+    source = {
+        SET: stateful_set("logs"),
+        "statefulsets/other/db": stateful_set("data"),
+        "statefulsets/shop/b": stateful_set("data"),
+        "statefulsets/shop/data-db": stateful_set(),
+        "statefulsets/shop/encrypted": ENCRYPTED,
+        POD: owned(SET),
+        "no-object": b"value",
+    }
+    assert left_out(planner, source) == set()
+
+
+def test_unowned_claims_and_dependents_with_another_owner_are_restored(planner):
+    source = {SET: stateful_set("data"), SECOND: claim("newer"), OWNER: owned(), POD: owned(SET, OWNER)}
+    assert left_out(planner, source) == {SET}
+
+
+@pytest.mark.parametrize("owner", ["replicasets/shop/web", "jobs/shop/web", "namespaces/shop"])
+def test_an_owner_that_does_not_repeat_the_name_of_a_pod_is_restored(planner, owner):
+    assert left_out(planner, {FIRST: owned(POD, value=claim("disk")), POD: owned(owner), owner: owned()}) == {POD}
+
+
+def test_a_claim_that_exists_is_not_created_anew(planner):
+    assert left_out(planner, {SET: stateful_set("data")}, {FIRST: claim("")}, accept=["keys_differ"]) == set()
+
+
 @pytest.mark.parametrize("unreadable", [ENCRYPTED, b"k8s\0\xff", b"[1]", b"{}", b'{"spec": {"clusterIP": "x"}}'])
 @pytest.mark.parametrize("key", [OLD, NEW])
 def test_an_unreadable_object_is_named_as_not_checked(planner, unreadable, key):
