@@ -138,6 +138,16 @@ options:
     type: int
     default: 0
     version_added: 0.3.0
+  accept:
+    description:
+      - The refusal codes to override.
+      - Without V(later_writes_exist), the module refuses if a backup or an increment has writes that neither the
+        snapshot nor the replaced data has. It looks in and below the snapshot's directory, and in those beside it.
+    type: list
+    elements: str
+    choices: [later_writes_exist]
+    default: []
+    version_added: 1.0.0
   min_lease_ttl:
     description:
       - Leases that were granted with a lower TTL, in seconds, are revoked when the members start. etcd gives every other
@@ -350,6 +360,7 @@ def main() -> None:
             "bump_revision": {"type": "int", "default": REVISIONS_AHEAD},
             "min_revision": {"type": "int", "default": 0},
             "min_raft_index": {"type": "int", "default": 0},
+            "accept": {"type": "list", "elements": "str", "choices": ["later_writes_exist"], "default": []},
             "min_lease_ttl": {"type": "int", "default": MIN_LEASE_TTL},
             "origin": {
                 "type": "dict",

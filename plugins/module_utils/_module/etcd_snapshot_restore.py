@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import functools
+import os
 import typing as t
 
 from .._client.auth.password_file import root_login
@@ -21,11 +22,12 @@ from .._core.state.versions import EXAMPLE_VERSION, minor_of
 from .._formats.bbolt.database_content import DatabaseContent, read_content
 from .._formats.bbolt.leases import Lease, read_leases
 from .._formats.raft.bootstrap_files import BUMP, InitialMember, NewCluster, restored_cluster
+from .._operations.archive.known_states import require_latest
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings
 from .._operations.backup.verification import path_error, read_copy, read_snapshot
 from .._operations.cluster.exceptions import Refused
-from .._operations.data.data_dir import is_locked
+from .._operations.data.data_dir import inspect_data_dir, is_locked
 from .._operations.data.database_file import open_database, read_database_file
 from .._operations.restore.paths import nearest_existing, require_replaceable, resolve_layout
 from .._operations.restore.restore import RestoreRequest, RestoreResult, restore, stage
@@ -100,6 +102,9 @@ def _restore_data_dir(
             revoked_leases=tuple(lease.lease_id for lease in revoked),
         )
         request = RestoreRequest(member, layout, params["replace"], params.get("rehearse_with"))
+        is_restored = request.is_restored_in(inspect_data_dir(layout.data_dir, layout.wal_dir))
+        if not (is_restored or codes.LATER_WRITES_EXIST in params["accept"]):
+            require_latest(os.path.abspath(path), snapshot, layout.data_dir)
         operation = stage if params["state"] == "staged" else restore
         restored = operation(request, check_mode)
         if restored.was_in_place and _has_another_password(layout.database, member, password):

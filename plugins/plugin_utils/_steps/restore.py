@@ -12,6 +12,7 @@ import typing as t
 from pathlib import Path
 
 from ...module_utils._core.records.snapshots import Restored
+from ...module_utils._core.refusals.refusal import LATER_WRITES_EXIST
 from ...module_utils._core.role.clients.root_password import is_reset_confirmed
 from ...module_utils._core.role.data import earlier_restores, restoration, revision
 from ...module_utils._core.role.data.new_origin import new_origin
@@ -67,6 +68,8 @@ def _stage_call(run: Run) -> Call:
         "reset_root_password": is_reset_confirmed(run),
         "rehearse_with": run.desired["binary"],
         "replace": True,
+        # The run has compared the snapshot with the files of all machines.
+        "accept": [LATER_WRITES_EXIST],
     }
     return Call("etcd_snapshot_restore", {**args, **data_paths(run), **snapshot_limits(run)})
 

@@ -22,6 +22,7 @@ from .._action import Result
 from .._scope import KEYS_HOST, QUERY_HOST, reads, writes
 from .._step import End, Step
 from . import increments, key_history, protections, snapshot_files, wal
+from .later_writes import require_accepted
 
 
 @reads(QUERY_HOST)
@@ -123,8 +124,7 @@ def _check_later_puts(step: Step, later_writes: SearchData | wal.Unusable | None
     for refusal in key_restore.check_later_puts(step.run, later_writes["lost_puts"]):
         if not refusal.is_accepted(step.run.options["accept"]):
             step.show(later_puts_text(step.run, later_writes["lost_puts"]))
-            step.refuse(refusal)
-        step.warn(f"Accepted {refusal.code}: {refusal.message}.")
+        require_accepted(step, refusal)
 
 
 def _check_conflicts(step: Step, conflicts: list[ConflictData], outcomes: Outcomes, plan_text: str) -> None:
@@ -135,8 +135,7 @@ def _check_conflicts(step: Step, conflicts: list[ConflictData], outcomes: Outcom
     refusal = conflict_refusal(conflicts, has_rest=bool(rest))
     if not refusal.is_accepted(step.run.options["accept"]):
         step.show(plan_text + rest)
-        step.refuse(refusal)
-    step.warn(f"Accepted {refusal.code}: {refusal.message}.")
+    require_accepted(step, refusal)
 
 
 def _find_collectors(

@@ -9,7 +9,7 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Text, advise, in_order, join_advice
+from ..refusals.advice import PLAYBOOK, Advice, Text, advise, in_order, join_advice, remedies_of
 from ..refusals.refusal import Refusal
 from ..state.times import utc_text
 from .origin import Origin, parse_origin
@@ -180,6 +180,9 @@ def source_step(source: t.Mapping[str, str], playbook: str = "") -> Text:
     """
     if not source:
         return ""
-    settings = join_advice(" ", [terms.setting(_OPTION_OF.get(name, name), value) for name, value in source.items()])
-    command = terms.playbook(playbook, **source) if playbook else settings
+    if playbook:
+        # A module's users need the variables too.
+        command = Advice(remedies_of(terms.playbook(playbook, **source), PLAYBOOK))
+    else:
+        command = join_advice(" ", [terms.setting(_OPTION_OF.get(name, name), value) for name, value in source.items()])
     return advise("To restore the latest state that can be reached, use {}.", command)

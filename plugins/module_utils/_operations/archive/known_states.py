@@ -6,13 +6,18 @@
 
 from __future__ import annotations
 
+import os
 import tempfile
 import typing as t
 
-from ..._core.backup.later_writes import DATABASE, KnownState
+from ..._core.backup.later_writes import DATABASE, KnownState, later_states, later_writes_refusal, latest_source
+from ..._core.backup.names import time_in_name
+from ..._core.backup.snapshots import Snapshot
 from ..backup.encrypted import NO_IDENTITY
+from ..backup.verification import with_name
+from ..cluster.exceptions import Refused
 from ..data.database_file import database_path, read_database
-from ..data.known_state import state_in
+from ..data.known_state import named_state, state_in
 from .bucket_files import BucketFiles
 from .survey import Survey
 
@@ -36,3 +41,17 @@ def states_on_controller(backup_dir: str) -> list[KnownState]:
     if not backup_dir:
         return []
     return Survey(BucketFiles().add_tree(backup_dir, levels=1), NO_IDENTITY, tempfile.gettempdir()).states()
+
+
+def require_latest(path: str, snapshot: Snapshot, data_dir: str) -> None:
+    """Raises Refused if a file around the snapshot at `path` has later writes than it and the data that it replaces.
+
+    `snapshot` describes its verified plain copy. Raises OSError.
+    """
+    result = named_state(path, with_name(snapshot, path))
+    files = BucketFiles().add_around(path)
+    survey = Survey(files, NO_IDENTITY, tempfile.gettempdir(), since=time_in_name(os.path.basename(path)))
+    known = survey.states_around(result)
+    later = later_states(result, known, settled=states_on_host(data_dir, ()))
+    if later:
+        raise Refused(later_writes_refusal(later, latest_source(later, known), (), playbook="restore"))
