@@ -148,7 +148,7 @@ def _unrestored_notes(run: Run, planned: Outcomes) -> t.Iterator[str]:
         )
     if keys.REASSIGNED in planned:
         reassigned = describe_key_count(planned[keys.REASSIGNED])
-        yield f"Kubernetes has given {reassigned} to another object. To restore such a key, make that object give it up."
+        yield f"Kubernetes has given {reassigned} to another object. To restore such a key, make the holder give it up."
     if keys.LEASE_GONE in planned:
         without_lease = describe_key_count(planned[keys.LEASE_GONE])
         yield f"The lease is gone for {without_lease}. Its client must write such a key again."
