@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bu
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.chain import Request
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.collect import collect
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.found_increments import FoundIncrements
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.encrypted import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.encrypted import NO_IDENTITY, Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import read_last_run
 
@@ -89,7 +89,7 @@ def collect_for(backup: Path, bundle: Path, until: str = "end", identity: Path |
     """Bundles the increments in and below the directory of a plain backup, and describes the archive."""
     member_ids = [hex_id(member.member_id) for member in read_snapshot(str(backup)).members or ()]
     request = Request(str(backup), str(backup.parent), Wanted(backup.name, member_ids, "", 0), until, False)
-    key = Identity(str(identity), lambda path: Path(path).read_text()) if identity else None
+    key = Identity(str(identity), lambda path: Path(path).read_text()) if identity else NO_IDENTITY
     bundle.unlink(missing_ok=True)
     series = BucketFiles().add_tree(str(backup.parent)).increments
     paths = [file.found(stem) for stem, files in series.items() for file in files]

@@ -31,7 +31,7 @@ def furthest_states(history: History, is_on_host: bool = False, damaged: t.Conta
     history = history._replace(series=intact)
     periods = periods_of(history)
     if not periods:
-        return furthest
+        return list(dict.fromkeys(furthest))
     period = periods[-1]
     backup = max((series for series in history.continued() if series.backup), key=lambda series: series.raft_index)
     last_index = max(period.last_index, backup.raft_index)

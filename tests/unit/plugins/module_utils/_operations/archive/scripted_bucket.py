@@ -10,6 +10,7 @@ import tempfile
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.listing import Location
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.states import replayed_state
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.target import resolve_restore_target
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import later_states
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import BackupName
@@ -144,10 +145,8 @@ class ScriptedBucket:
     def lacking(self):
         """Returns the states with writes that a restore of `selected` to its end would lack."""
         selected = self.selected
-        result = named_state(selected.path, selected.snapshot)._replace(
-            raft_index=selected.archive["last_index"], revision=selected.archive["revision"]
-        )
-        return later_states(result._replace(time=max(result.time, selected.archive["ends_at"])), selected.states)
+        result = replayed_state(named_state(selected.path, selected.snapshot), selected.archive)
+        return later_states(result, selected.states)
 
     def _values(self, last_index):
         with open(self.selected.snapshot.path, "rb") as file:
