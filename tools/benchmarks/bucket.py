@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import Base, Header
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import HOST, BackupName, taker_name
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.store import NewIncrement, Store
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age
@@ -32,6 +33,9 @@ INCREMENTS_PER_DAY = 1445
 ENTRIES_PER_INCREMENT = 100
 _START = 1_700_000_000
 _DAY = 86400
+_ID_DIGITS = 16
+_CLUSTER_ID = "c" * _ID_DIGITS
+_DIGEST = "d" * 64
 # A process inherits the peak memory of its parent, so a small one starts the playbook.
 _MEASURED = """
 import resource, subprocess, sys
@@ -78,13 +82,17 @@ def _write_series(directory: Path, host: int, day: int, key: Key) -> None:
     """Writes a day's files. Only the first and the last increment have content, so reading another is an error."""
     taken_at = _START + day * _DAY + host
     index = 1 + day * INCREMENTS_PER_DAY * ENTRIES_PER_INCREMENT
-    base = Base(utc_text(taken_at).replace(":", "-"), index, "fingerprint", taken_at + 1)
+    member_id = f"{host:x}" * _ID_DIGITS
+    time_part = utc_text(taken_at).replace(":", "-")
+    name = BackupName(time_part, _CLUSTER_ID, member_id, 2, index, index, 1, taker_name(HOST, member_id))
+    base = Base(name.stem, index, "fingerprint", taken_at + 1)
     (directory / f"{base.name}.db.age").touch()
     store = Store(str(directory), ".scratch", 0)
     for number in range(INCREMENTS_PER_DAY):
         first = index + number * ENTRIES_PER_INCREMENT + 1
         saved_at = taken_at + (number + 1) * _DAY / INCREMENTS_PER_DAY
-        header = Header(base, "c1", str(host), first, first + ENTRIES_PER_INCREMENT - 1, "a", "b", 0, saved_at, False)
+        last = first + ENTRIES_PER_INCREMENT - 1
+        header = Header(base, _CLUSTER_ID, member_id, first, last, _DIGEST, _DIGEST, 0, saved_at, False)
         path = store.path(header.name.text)
         Path(f"{path}.age").touch()
         if number in (0, INCREMENTS_PER_DAY - 1):
