@@ -107,6 +107,14 @@ def parse_name(file_name: str) -> Name | None:
     return Name(match[1], match[2], int(match[3]), int(match[4]), match[5] or "")
 
 
+def entries_in_name(file_name: str) -> tuple[int, int, str] | None:
+    """Returns an increment's first and last entry and its name after the member ID, faster than `parse_name`."""
+    match = _NAME.search(file_name)
+    if not match:
+        return None
+    return int(match[3]), int(match[4]), file_name[match.end(2) :]
+
+
 def parse_unfinished_name(file_name: str) -> Name | None:
     """Returns the parts of the temporary name of an increment that was being transferred, or None."""
     match = _UNFINISHED.search(file_name)

@@ -10,7 +10,7 @@ import os
 import re
 import typing as t
 
-from ..._core.archive.increments import Name, parse_name, parse_unfinished_name
+from ..._core.archive.increments import Name, entries_in_name, parse_name, parse_unfinished_name
 from ..._core.archive.listing import Location
 from ..._core.backup.names import parse_backup_name
 from ..._core.refusals.refusal import Refusal
@@ -95,11 +95,11 @@ class BucketFiles:
         """Sorts a file into one of the lists, or ignores it. A hidden one may be an unfinished transfer."""
         path = entry.path
         is_hidden = entry.name.startswith(".")
-        name = parse_name(entry.name)
-        if name and not is_hidden:
+        entries = entries_in_name(entry.name)
+        if entries and not is_hidden:
             # Only the tail is kept for each of what may be a million files.
-            end = path.rindex(".", 0, path.rindex("-"))
-            self.increments.setdefault(path[:end], []).append(File(name.first, name.last, path[end:]))
+            file = File._make(entries)
+            self.increments.setdefault(path[: -len(file.tail)], []).append(file)
         elif not is_hidden and _is_backup(path):
             self.backups.append(path)
         elif parse_backup_name(entry.name, may_have_suffix=True) or parse_unfinished_name(entry.name):

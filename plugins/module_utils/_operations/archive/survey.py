@@ -315,20 +315,20 @@ def _unread_state(path: str) -> KnownState:
 
 def _spans(files: t.Sequence[File], header_of: t.Callable[[File], Header | None]) -> t.Iterator[Span]:
     """Yields the runs of consecutive increments among sorted files. Each ends with its last one that can be read."""
+    by_last = {file.last: file for file in files}
     # After a fork, two histories may each have a file with the same last entry.
-    by_last: dict[int, list[File]] = {}
+    twins = [file for file in files if by_last[file.last] is not file]
     # For each last entry, the first entry of its run and the number of files up to it.
     runs: dict[int, tuple[int, int]] = {}
     for file in files:
         first, count = runs.get(file.first - 1, (file.first, 0))
         runs[file.last] = (first, count + 1)
-        by_last.setdefault(file.last, []).append(file)
     continued = {file.first - 1 for file in files}
     for last in sorted(by_last.keys() - continued):
-        ends = by_last[last]
-        while ends and not any(map(header_of, ends)):
-            end = ends[-1]
-            ends = by_last.get(end.first - 1, []) if end.first <= end.last else []
+        end = by_last.get(last)
+        while end and not header_of(end):
+            end = by_last.get(end.first - 1) if end.first <= end.last else None
+        ends = [end, *(twin for twin in twins if twin.last == end.last)] if end else []
         header = max(filter(None, map(header_of, ends)), key=lambda header: header.not_after, default=None)
         if header:
             first, count = runs[header.last]

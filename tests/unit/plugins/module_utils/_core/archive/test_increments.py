@@ -8,6 +8,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.incremen
     Base,
     Header,
     Name,
+    entries_in_name,
     parse_name,
     parse_unfinished_name,
 )
@@ -29,6 +30,7 @@ def test_increment_is_named_in_the_format_of_its_backup(backup, text, cluster_id
 
     assert (name.text, name.cluster_id) == (text, cluster_id)
     assert parse_name(text) == parse_name(f"n1-{text}.age") == name
+    assert entries_in_name(f"n1-{text}") == (121, 125, text.rpartition(".a1")[2])
 
 
 @pytest.mark.parametrize(
