@@ -12,8 +12,8 @@ version_added: 0.1.0
 description:
   - Takes a snapshot in the same way as M(quorum.etcd.etcd_snapshot) and transfers it to the controller, so that it
     survives the loss of the cluster's hosts.
-  - The snapshot is verified on the host, and its SHA-256 on the controller. Only then does the module save it under a
-    timestamped name and remove old backups.
+  - The snapshot is verified on the host, and its SHA-256 on the controller. Only then does the module save it and
+    remove old backups. The file is named after its time, cluster, member and log position.
   - The host needs disk space for a temporary copy of the database in C(ansible_remote_tmp). The module checks this
     before writing, and deletes the copy afterwards.
   - With O(replay_with), the module runs a drill instead, which needs no cluster. It restores a downloaded directory of
@@ -193,7 +193,7 @@ snapshot:
   type: dict
   returned: success
   sample:
-    path: /srv/inventory/etcd-backups/orders/2026-12-18T02-00-00Z.db
+    path: /srv/backups/2026-12-18T02-00-00Z.8a8f1b6a3b2a5d1c.91bc3c398fb3c146.4-1032-980-1.c5d41402a.db
     size: 20480032
     sha256: 5f70bf18a086007016e948b04aed3b82103a36bea41755b6cddfaf10ace3c6ef
     revision: 980
@@ -210,13 +210,14 @@ snapshot:
         is_learner: false
     authentication: false
     taken_at: "2026-12-18T02:00:00Z"
+    is_stale: false
 drill:
   description: The state that a drill has restored.
   type: dict
   returned: after a drill, even if the data is too old
   version_added: 0.7.0
   sample:
-    backup: /srv/download/n2/2027-01-02T03-04-11Z.db.age
+    backup: /srv/n2/2027-01-02T03-04-11Z.8a8f1b6a3b2a5d1c.91bc3c398fb3c146.4-5120-4903-1.h91bc3c39.db.age
     cluster_id: 8a8f1b6a3b2a5d1c
     increments: 326
     last_index: 7190
@@ -230,9 +231,9 @@ drill:
       description: Path of the selected backup.
       type: str
       returned: always
-      sample: /srv/download/n2/2027-01-02T03-04-11Z.db.age
+      sample: /srv/n2/2027-01-02T03-04-11Z.8a8f1b6a3b2a5d1c.91bc3c398fb3c146.4-5120-4903-1.h91bc3c39.db.age
     cluster_id:
-      description: The cluster ID in hexadecimal. V(null) if no increment or record has it.
+      description: The cluster ID in hexadecimal. V(null) if no increment, record or file name has it.
       type: str
       returned: always
       sample: 8a8f1b6a3b2a5d1c
@@ -292,7 +293,7 @@ removed:
   type: list
   elements: str
   returned: success
-  sample: [/srv/inventory/etcd-backups/orders/2026-12-11T02-00-00Z.db]
+  sample: [/srv/backups/2026-12-11T02-00-00Z.8a8f1b6a3b2a5d1c.91bc3c398fb3c146.4-310-275-1.c5d41402a.db]
 seconds:
   description: The duration of the transfer from the member to the host, in seconds. V(null) in check mode.
   type: float
@@ -307,7 +308,11 @@ diff:
   description: The new backup.
   type: dict
   returned: success
-  sample: {before: "", after: "a backup of the cluster: /srv/inventory/etcd-backups/orders/2026-12-18T02-00-00Z.db\n"}
+  sample:
+    before: ""
+    after: >
+      a backup of the cluster:
+      /srv/backups/2026-12-18T02-00-00Z.8a8f1b6a3b2a5d1c.91bc3c398fb3c146.4-1032-980-1.c5d41402a.db
 refusal:
   description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict

@@ -125,6 +125,7 @@ snapshot:
         is_learner: false
     authentication: false
     taken_at: "2026-12-18T02:00:00Z"
+    is_stale: true
 diff:
   description: The path of the snapshot, before and after.
   type: dict

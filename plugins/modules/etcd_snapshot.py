@@ -136,6 +136,7 @@ snapshot:
         is_learner: false
     authentication: false
     taken_at: "2026-12-18T02:00:00Z"
+    is_stale: false
   contains:
     path:
       description: Path to the snapshot file.
@@ -228,10 +229,18 @@ snapshot:
       returned: always
       sample: false
     taken_at:
-      description: The time at which the snapshot was taken, in UTC. V(null) if the metadata file is missing.
+      description: The time at which the snapshot was taken, in UTC. V(null) if the metadata file is missing, and
+        the file is not named like a backup.
       type: str
       returned: always
       sample: "2026-12-18T02:00:00Z"
+    is_stale:
+      description: Whether the snapshot may lack writes that the cluster had at that time, because its member was
+        unhealthy, had no quorum or was stopped. V(null) if neither the metadata file nor the file's name says so.
+      type: bool
+      returned: always
+      sample: false
+      version_added: 1.0.0
 rehearsed:
   description: Whether a temporary etcd has started on the restored snapshot and served a read.
   type: bool
