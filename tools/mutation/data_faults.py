@@ -19,9 +19,15 @@ def _in_module(file: str, name: str, original: str, replacement: str) -> Fault:
 DATA_FAULTS = (
     Fault(
         "plugins/module_utils/_core/backup/point_in_time.py",
-        "a replay counts half of the voters as a quorum",
-        "Quorum(voters, copies).holds",
-        "0 < voters <= 2 * copies",
+        "a replay leaves out the last entry of a WAL",
+        'return max(log["commit"], log["last_index"])',
+        'return log["commit"]',
+    ),
+    _in_operation(
+        "archive/bucket",
+        "a backup that has failed its verification still counts as restorable",
+        "self.survey.damaged_backups.add(backup.backup)",
+        "pass",
     ),
     _in_operation("backup/backups", "retention deletes in check mode", "if not check_mode:", "if True:"),
     _in_operation(
