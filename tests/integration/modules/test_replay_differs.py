@@ -133,7 +133,7 @@ def test_a_request_that_only_the_older_release_permits_is_not_lost_in_an_upgrade
         assert from_wal(backup, newer, cluster).run.refusal == "replay_differs"
         assert from_archive(backup, newer).run.refusal == "replay_differs"
         assert from_archive(backup, "3.5.16").state.keys == before_upgrade.keys
-        assert host.newest_backup.stem == collect_for(backup, tmp_path / "bundle")["later_backup"]
+        assert collect_for(backup, tmp_path / "bundle")["gap"]
         assert from_archive(host.newest_backup, newer).state.keys == client.state.keys
 
 

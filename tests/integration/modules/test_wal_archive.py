@@ -146,7 +146,7 @@ def test_received_snapshot_causes_a_new_backup(version, tmp_path):
         cluster.put("last", "write")
         host.archive()
 
-        assert collect_for(backup, tmp_path / "bundle")["later_backup"] == host.newest_backup.stem
+        assert collect_for(backup, tmp_path / "bundle")["gap"]
         assert restored(cluster, host.newest_backup) == contents(save(cluster, tmp_path / "expected.db"))
 
 

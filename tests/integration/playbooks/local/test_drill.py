@@ -98,8 +98,6 @@ def test_other_cluster_and_old_data_are_refused(etcd_cluster, tmp_path):
     version = etcd_cluster.version
     hosts = hosts_of(etcd_cluster, tmp_path, key)
     write(etcd_cluster, "first", hosts)
-    # A backup is named after its second, and both clusters upload to one directory.
-    time.sleep(1)
     with Cluster(1, version=version) as unrelated:
         hosts_of(unrelated, tmp_path, key)
     ambiguous = drill(tmp_path, version)

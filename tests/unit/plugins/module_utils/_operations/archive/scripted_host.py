@@ -120,7 +120,11 @@ class ScriptedHost(ArchivingHost):
         monkeypatch.setattr(job.Job, "limit_time", lambda *_seconds: None)
         monkeypatch.setattr(scheduled_archive, "query_commit", self._commit)
         monkeypatch.setattr(scheduled_archive, "query_version", lambda _pool: self.version)
-        monkeypatch.setattr(scheduled_backup.Backup, "_take_snapshot", lambda backup_job: self._take(backup_job))
+
+        def take_snapshot(backup_job):
+            return self._take(backup_job)
+
+        monkeypatch.setattr(scheduled_backup.Backup, "_take_snapshot", take_snapshot)
 
     def create_cluster(self, entries):
         self.log = MemberLog(self.member_id, self.lineage.cluster_id)
