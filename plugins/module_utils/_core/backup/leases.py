@@ -52,7 +52,8 @@ def plan_text(groups: t.Iterable[LeaseGroup], min_ttl: int) -> str:
         return ""
     keys = "1 key" if key_count == 1 else f"{key_count} keys"
     if min_ttl == ABOVE_EVERY_TTL:
-        text = f"All leases are revoked, because the age of the data is unknown. That deletes {keys}."
+        revoked = "all leases, because the age of the data is unknown"
     else:
-        text = f"Leases with a TTL below {min_ttl} s are revoked, because they may have expired. That deletes {keys}."
+        revoked = f"the leases with a TTL below {min_ttl} s, which may have expired"
+    text = f"The new cluster deletes {keys}. It revokes {revoked}."
     return "".join(f"{line}\n" for line in wrap(text))

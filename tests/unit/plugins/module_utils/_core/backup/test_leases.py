@@ -41,11 +41,14 @@ def test_lease_must_outlast_the_age_and_the_restore(current_at, size, expected):
 @pytest.mark.parametrize(
     ("min_ttl", "expected"),
     [
-        (30, ""),
-        (200, "Leases with a TTL below 200 s are revoked, because they may have expired. That deletes 1 key."),
-        (201, "Leases with a TTL below 201 s are revoked, because they may have expired. That deletes 5 keys."),
-        (ABOVE_EVERY_TTL, "All leases are revoked, because the age of the data is unknown. That deletes 15 keys."),
+        (200, "1 key. It revokes the leases with a TTL below 200 s, which may have expired."),
+        (201, "5 keys. It revokes the leases with a TTL below 201 s, which may have expired."),
+        (ABOVE_EVERY_TTL, "15 keys. It revokes all leases, because the age of the data is unknown."),
     ],
 )
 def test_plan_counts_the_keys_that_are_deleted(min_ttl, expected):
-    assert leases.plan_text(GROUPS, min_ttl).split() == expected.split()
+    assert leases.plan_text(GROUPS, min_ttl).split() == f"The new cluster deletes {expected}".split()
+
+
+def test_plan_has_no_note_if_no_key_is_deleted():
+    assert leases.plan_text(GROUPS, 30) == ""

@@ -114,6 +114,7 @@ BUILT = {
     snapshots.FoundFile,
     snapshots.SelectionData,
     snapshots.HostFile,
+    snapshots.LeaseGroup,
     snapshots.ListedBackup,
     snapshots.ListedMember,
     snapshots.LogData,

@@ -1,0 +1,119 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How the steps of a restore or recovery find the age of the data, and give all members the same origin."""
+
+import shutil
+import time
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.leases import ABOVE_EVERY_TTL
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.point_in_time import NO_LOG, Candidate, Choice
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.new_origin import replayed_time
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import unix_time
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import plan
+
+from tests.support.module_results import ARCHIVE
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
+from tests.unit.plugins.plugin_utils._steps.checked import play
+from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT, restoring, stored, with_logs
+from tests.unit.plugins.plugin_utils._steps.test_plan import RESTORE
+from tests.unit.plugins.plugin_utils._steps.test_recover import recovering
+from tests.unit.plugins.plugin_utils._steps.test_replay import apply, replaying
+from tests.unit.plugins.plugin_utils._steps.test_restore import ROOM
+
+NOW = 1_800_000_000
+LEASES = [{"ttl": 30, "key_count": 3}, {"ttl": 3600, "key_count": 40}]
+
+
+def planned(monkeypatch, run, current_at, **answers):
+    monkeypatch.setattr(time, "time", lambda: NOW)
+    run.shared["snapshot"].update(leases=LEASES, current_at=current_at)
+    return play("plan.cluster", run.context(), etcd_cluster_plan=RESTORE, **answers).result
+
+
+def staged_on_each_host(run):
+    """The threshold and the origin, which must be the same on all hosts."""
+    calls = [play("restore.stage", run.context(host), df=ROOM).args("etcd_snapshot_restore") for host in HOSTS]
+    first, *others = ((args["min_lease_ttl"], args["origin"]) for args in calls)
+    assert others == [first, first]
+    return first
+
+
+def begun_origin(run):
+    return Origin(plan.restored_cluster_id(run.context()), "before", "c1", {"c0": 5, "c1": 9}, 31, 3)
+
+
+@pytest.mark.parametrize(
+    ("current_at", "min_lease_ttl", "key_count"), [(NOW - 60, 181, 3), (NOW - 3500, 3621, 43), (0, ABOVE_EVERY_TTL, 43)]
+)
+def test_the_plan_fixes_the_threshold_and_counts_the_keys(monkeypatch, current_at, min_lease_ttl, key_count):
+    result = planned(monkeypatch, restoring(), current_at)
+    assert result["min_lease_ttl"] == min_lease_ttl
+    assert f"deletes {key_count} keys." in result["text"]
+
+
+def test_the_plan_of_an_interrupted_restore_counts_what_that_has_revoked(monkeypatch):
+    run = restoring()
+    origin = begun_origin(run)
+    data = stored(cluster_id=origin.cluster_id, origin=origin.text)
+    assert "deletes 3 keys." in planned(monkeypatch, run, 0, member_data={"data": data})["text"]
+
+
+def test_the_members_are_staged_with_the_threshold_of_the_plan():
+    origin = {"name": "etcd", "restored_from": "c1", "replaces": {"c1": 22}}
+    assert staged_on_each_host(with_logs(restoring(), (20, 22, 21), in_use=False)) == (500, origin)
+
+
+def test_an_interrupted_restore_is_finished_with_the_origin_of_a_restored_host():
+    run = restoring()
+    origin = begun_origin(run)
+    run.plan["disposal"]["found"]["h2"].update(cluster_id=origin.cluster_id, origin=origin.text)
+    assert staged_on_each_host(run) == (31, {"name": "before", "restored_from": "c1", "replaces": {"c0": 5, "c1": 9}})
+
+
+def test_a_restore_that_an_earlier_release_has_begun_revokes_nothing():
+    run = restoring()
+    run.plan["disposal"]["found"]["h2"].update(cluster_id=plan.restored_cluster_id(run.context()))
+    assert staged_on_each_host(run)[0] == 0
+
+
+def test_the_origin_of_the_replaced_cluster_is_not_reused():
+    run = restoring()
+    run.plan["disposal"]["found"]["h2"].update(origin=Origin("c1", min_lease_ttl=31).text)
+    assert staged_on_each_host(run)[0] == 500
+
+
+def test_a_backup_has_the_time_in_its_record_but_never_that_of_its_file(tmp_path):
+    def current_at(path):
+        return play("restore_source.verify", Run("restore", restore_from=str(path)).context()).result["current_at"]
+
+    assert current_at(SNAPSHOT) == unix_time(read_snapshot(str(SNAPSHOT)).taken_at)
+    assert current_at(shutil.copy(SNAPSHOT, tmp_path / "copy.db")) == 0
+
+
+@pytest.mark.parametrize(("until", "expected"), [("end", 9000), ("14", 1000)])
+def test_only_a_replay_to_the_end_has_the_time_of_the_wal(until, expected):
+    run = replaying(until, modified=9000)
+    run.shared["snapshot"]["current_at"] = 1000
+    assert apply(run).result["current_at"] == expected
+
+
+@pytest.mark.parametrize(("archived_at", "expected"), [(2000, 2000), (0, 1000)])
+def test_a_replay_of_increments_has_their_time_or_that_of_the_backup(archived_at, expected):
+    run = replaying("end")
+    run.shared["snapshot"]["current_at"] = 1000
+    archive = Candidate("h1", NO_LOG, 15)
+    choice = Choice(15, [archive], [], {"archive": {**ARCHIVE, "current_at": archived_at}, "file": "", "copies": []})
+    assert replayed_time(run.context(), choice, archive) == expected
+
+
+@pytest.mark.parametrize(("suffix", "expected"), [("", 9000), ("-before-restore", 0)])
+def test_a_recovery_has_the_time_of_the_survivors_current_wal(tmp_path, suffix, expected):
+    run = with_logs(recovering(backup_dir="/b"), modified=9999)
+    run.of["h2"]["logs"]["logs"][0].update(modified=9000, suffix=suffix)
+    saved = {"snapshot": {"path": str(shutil.copy(SNAPSHOT, tmp_path / "survivor.db"))}}
+    step = play("recover.save_survivor", run.context(), {"is_trial": True}, etcd_backup=saved)
+    assert step.result["current_at"] == expected
