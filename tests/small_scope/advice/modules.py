@@ -46,7 +46,7 @@ def call(state, context, module, args):
 
 def planners(state, context):
     def read_data(host):
-        return {"directory": reports.data_directory(state, reports.number_of(host))}
+        return {"directory": reports.data_directory(state, reports.number_of(host)), "states": []}
 
     return Planners(partial(call, state, context), read_data)
 

@@ -90,7 +90,7 @@ def _is_relevant(state: KnownState, result: KnownState, known: t.Iterable[KnownS
     else:
         # Without a record, as after another tool's restore, any restored cluster may be the successor.
         is_successor = max(state.revision, state.raft_index) > max(result.revision, result.raft_index) + RESTORE_MARGIN
-    return is_successor and not any(state.is_replaced_by(other) and not other.is_same_cluster(state) for other in known)
+    return is_successor and not any(state.is_replaced_by(newer) and not newer.is_same_cluster(state) for newer in known)
 
 
 def _has_only_time(state: KnownState) -> bool:

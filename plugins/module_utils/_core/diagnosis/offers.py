@@ -42,11 +42,12 @@ class Offer(t.NamedTuple):
 
 
 class Objection(t.NamedTuple):
-    """The refusal with which a suggested playbook would fail."""
+    """The refusal with which a suggested playbook would fail. `instead` is a restore that it has the evidence for."""
 
     code: str
     message: str
     next_step: Text
+    instead: Offer | None = None
 
 
 Objections = t.Mapping[Offer, Objection]

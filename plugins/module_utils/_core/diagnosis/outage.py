@@ -99,6 +99,10 @@ def _last_resort_step(roster: Roster, is_alternative: bool) -> Text:
     condition = "If the quorum cannot return, recover" if is_alternative else "The quorum cannot return. Recover"
     recovery = advise("{} the cluster from the best remaining data ({}).", condition, terms.RECOVER)
     objection = observation.objection_to(recovery)
+    if objection and objection.instead:
+        command = terms.playbook("restore", **dict(objection.instead.variables))
+        restore = _on_reachable_hosts(roster, advise("restore the latest saved state ({})", command))
+        return in_order(recovery, advise("If the quorum cannot return, {}.", restore))
     lost = [host.observed for host in roster.lost]
     has_usable_data = any(result not in lost for result in with_data)
     if has_usable_data or (objection and objection.code != codes.NO_SURVIVOR):
@@ -118,6 +122,11 @@ def _restore_step(roster: Roster) -> Text:
         restore = advise("restore a scheduled backup with its increments ({})", replay)
     else:
         restore = advise("restore a backup ({})", terms.RESTORE)
-    if observation.unreachable:
-        restore = advise("{}, and {}", manual.drop_hosts(observation.unreachable), restore)
-    return advise("If no member has usable data, {}.", restore)
+    return advise("If no member has usable data, {}.", _on_reachable_hosts(roster, restore))
+
+
+def _on_reachable_hosts(roster: Roster, restore: Text) -> Text:
+    """Returns the advice to restore, after that to drop any unreachable hosts, which a restore would refuse."""
+    if roster.seen.unreachable:
+        return advise("{}, and {}", manual.drop_hosts(roster.seen.unreachable), restore)
+    return restore

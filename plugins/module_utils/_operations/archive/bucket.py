@@ -132,7 +132,7 @@ class Bucket:
             strays = [state for state in strays if state.member_ids or state.path not in unread]
         states = [*self.survey.states_in([history]), *strays]
         # A label leaves out later restores, but the new cluster must start above their revisions.
-        others = self.survey.states_in([other for other in self.survey.histories if other is not history])
+        others = self.survey.states_in([part for part in self.survey.histories if part is not history])
         return selected._replace(states=states, others=others, series=history.series)
 
     def continue_backup(self, path: str, snapshot: Snapshot, until: str, stops_at_target: bool) -> Selected | None:

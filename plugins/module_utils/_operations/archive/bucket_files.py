@@ -55,8 +55,9 @@ class BucketFiles:
     def add_tree(self, directory: str, levels: float = math.inf) -> BucketFiles:
         """Adds the files in a directory, and in up to `levels` of subdirectories that are not hidden."""
         subdirectories = self._add_directory(directory)
-        for subdirectory in subdirectories if levels else ():
-            self.add_tree(subdirectory, levels - 1)
+        if levels:
+            for subdirectory in subdirectories:
+                self.add_tree(subdirectory, levels - 1)
         return self
 
     def add_around(self, backup: str) -> BucketFiles:

@@ -53,7 +53,8 @@ def check_later_puts(run: Run, lost: LostPutsData) -> t.Iterator[Refusal]:
         return
     cause = f"more than {MAX_KEYS} selected keys, and may then have deleted some of them"
     if lost["keys"]["count"]:
-        cause = f"and then deleted {'at least ' if lost['may_have_more'] else ''}{describe_key_count(lost['keys'])}"
+        bound = "at least " if lost["may_have_more"] else ""
+        cause = f"and then deleted {bound}{describe_key_count(lost['keys'])}"
     accepted = ",".join([*run.options["accept"], codes.LATER_WRITES_EXIST])
     yield Refusal(
         codes.LATER_WRITES_EXIST,

@@ -19,7 +19,7 @@ from ...diagnosis.stored_data import wrong_directory_findings
 from ...output.report import refusal_result
 from ...records.discovery import Data
 from ...refusals import refusal as codes
-from ...refusals.advice import FOREIGN, Advice
+from ...refusals.advice import FOREIGN, Advice, next_step_in
 from ...refusals.refusal import Refusal, combine_refusals
 from ...service.jobs import ARCHIVE
 from ..data.rebuild import usable_data
@@ -176,9 +176,11 @@ def _objection_to_recovery(run: Run, observation: Observation, offer: Offer, pla
     options = {"hosts": hosts, "known_states": states, "cluster_name": run.options["name"]}
     answer = planners.ask("etcd_recovery_plan", {**options, "accept": _accepted_codes(offer)})
     objection = objection_in(answer, observation.context)
-    if objection and objection.code in _AGAINST_RECOVERY:
-        return objection
-    return None
+    if not (objection and objection.code in _AGAINST_RECOVERY):
+        return None
+    offers = offers_in(next_step_in(answer["refusal"]), observation.context)
+    replays = (advised for advised in offers if "restore_until" in dict(advised.variables))
+    return objection._replace(instead=next(replays, None))
 
 
 def _planner_call(run: Run, observation: Observation, offer: Offer) -> tuple[str, Data] | None:

@@ -279,5 +279,37 @@ def test_drill_refuses_a_gap_before_the_end(drilling):
     assert code_of(drilling()) == "wal_incomplete"
 
 
+@pytest.mark.parametrize(
+    ("options", "code"), [({}, "later_writes_exist"), ({"accept": "later_writes_exist"}, None), ({"until": 8}, None)]
+)
+def test_drill_refuses_an_end_before_a_truncated_backup(drilling, options, code):
+    drilling.bucket.write("ij")
+    drilling.bucket.back_up("n1")
+    os.truncate(drilling.bucket.backups("n1")[-1], 5000)
+
+    assert code_of(drilling(**options)) == code
+
+
+@pytest.mark.parametrize(
+    ("name", "options", "code"),
+    [
+        pytest.param({}, {"max_age": 7200}, None, id="turned off"),
+        pytest.param({"is_unarchived": True}, {}, "data_too_old", id="stopped"),
+        pytest.param({"is_unarchived": True}, {"until": 8}, None, id="earlier state"),
+        pytest.param({"is_unarchived": True}, {"output": "latest.db"}, None, id="recovery"),
+        pytest.param({"is_stale": True}, {"max_age": 7200}, "data_too_old", id="no quorum"),
+        pytest.param({"taker": "c00000001"}, {"max_age": 7200}, "data_too_old", id="only the controller uploads"),
+        pytest.param({"taker": "c00000001"}, {"max_age": 90000}, None, id="recent increments"),
+    ],
+)
+def test_drill_fails_if_only_backups_have_followed_the_archive(tmp_path, monkeypatch, drilling, name, options, code):
+    monkeypatch.chdir(tmp_path)
+    bucket = drilling.bucket
+    bucket.now += 86400
+    bucket.add_backup("abcdefghij", "n1", first_member=1, cluster_id="2", **name)
+
+    assert code_of(drilling(now=bucket.now + 60, **options)) == code
+
+
 def test_source_needs_a_binary(tmp_path):
     assert back_up(tmp_path, src=SNAPSHOT)["failed"]

@@ -4,10 +4,12 @@
 """etcd_data_dir_snapshot, from its options to the snapshot."""
 
 import shutil
+from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import raft_index_of
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import data_dir_snapshot
 
 from tests.support.trees import locked, read_tree, write_tree
@@ -76,6 +78,24 @@ def test_only_database_only_allows_a_snapshot_after_a_failed_replay(tmp_path, mo
     fake_function(monkeypatch, data_dir_snapshot, "apply_log", EtcdError("server_error", "etcd has exited"))
     result = run(tmp_path, database_only=database_only)
     assert {result.ok, bool(result.warnings), (tmp_path / "etcd.db").exists()} == {bool(database_only)}
+
+
+def test_snapshot_ends_with_the_last_entry_of_the_member(tmp_path):
+    run(tmp_path)
+    assert raft_index_of(str(tmp_path / "etcd.db")) == 7
+
+
+@pytest.mark.option("accept")
+@pytest.mark.parametrize("accept", [None, "later_writes_exist"])
+def test_snapshot_may_end_before_an_unusable_database_only_with_consent(tmp_path, monkeypatch, accept):
+    read = data_dir_snapshot.read_with_replay
+
+    def with_later_database(*arguments, **keywords):
+        return replace(read(*arguments, **keywords), revision=REVISION + 1)
+
+    monkeypatch.setattr(data_dir_snapshot, "read_with_replay", with_later_database)
+    result = run(tmp_path, accept=accept)
+    assert {result.ok, bool(result.warnings), (tmp_path / "etcd.db").exists()} == {bool(accept)}
 
 
 def test_snapshot_names_the_cluster_and_its_newest_members(tmp_path):

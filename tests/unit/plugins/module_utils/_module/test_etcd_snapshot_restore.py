@@ -27,6 +27,7 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
     in_both_modes,
     run_task,
 )
+from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import ScriptedBucket, with_early_death
 from tests.unit.plugins.module_utils._operations.restore.test_replacement import MEMBERS, OLD_WAL
 from tests.unit.plugins.plugin_utils._steps.states import SHA256, SNAPSHOT
 
@@ -305,3 +306,17 @@ def test_sha256_of_a_damaged_file_does_not_replace_its_checksum(tmp_path):
     write_tree(tmp_path, {"damaged.db": damaged})
     result = restore(tmp_path, snapshot=tmp_path / "damaged.db", verified_sha256=hashlib.sha256(damaged).hexdigest())
     assert result.refusal == "snapshot_damaged"
+
+
+@pytest.mark.option("accept")
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_snapshot_with_later_increments_is_restored_only_with_consent(tmp_path, monkeypatch, check_mode):
+    bucket = with_early_death(ScriptedBucket(tmp_path, monkeypatch))
+    snapshot = bucket.backups("n1")[-1]
+
+    refused = restore(tmp_path, snapshot=snapshot, check_mode=check_mode)
+
+    assert (refused.refusal, (tmp_path / "data").exists()) == ("later_writes_exist", False)
+    assert f"etcd_cluster_restore_from={bucket.root}@2" in refused["refusal"]["next_step"]
+    assert restore(tmp_path, snapshot=snapshot, accept="later_writes_exist").changed
+    assert restore(tmp_path, snapshot=snapshot).ok

@@ -5,6 +5,10 @@
 
 import pytest
 from ansible.errors import AnsibleConnectionFailure
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import (
+    KnownState,
+    later_writes_refusal,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 
 from tests.support.module_results import default_result, error, refused
@@ -109,6 +113,24 @@ def test_the_planner_of_a_recovery_gets_the_data_of_every_host():
     ]
     assert [host["name"] for host in step.args("etcd_recovery_plan")["hosts"]] == ["n1", "n2", "n3"]
     assert playbooks(step.result["findings"][0]) == ["restore"]
+
+
+def test_a_later_backup_is_advised_instead_of_a_recovery():
+    incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
+    saved = KnownState("backup", "/later.db", "c1", raft_index=30)
+    refusal = later_writes_refusal([saved], {"restore_from": "/later.db", "restore_until": "end"}, [], "restore")
+
+    step = diagnosed(
+        "diagnosis.status",
+        incident,
+        member_replay={"states": [saved._asdict()]},
+        etcd_recovery_plan=refused(refusal.code, refusal.next_step),
+    )
+
+    outage = step.result["findings"][0]
+    assert [state["host"] for state in step.args("etcd_recovery_plan")["known_states"]] == list(HOSTS)
+    assert playbooks(outage) == ["restore"]
+    assert "-e etcd_cluster_restore_from=/later.db -e etcd_cluster_restore_until=end" in outage["next_step"]
 
 
 def test_the_planner_of_a_recovery_connects_like_the_query_and_gets_no_consent():

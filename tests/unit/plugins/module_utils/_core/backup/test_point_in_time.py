@@ -81,3 +81,8 @@ def test_status_says_whether_a_wal_reaches_back_to_the_newest_backup():
         ["/b.db", "No"],
         ["/b.db", "The"],
     ]
+
+
+def test_status_says_that_a_backup_is_newer_than_the_surviving_wal():
+    backup = HostBackups("n1", taken_at="2026-12-18T03:02:11Z", path="/b.db", cluster_id="c1", raft_index=8)
+    assert "newer" in backup_summary([backup], [WalSpan("stale", "c1", 0, 7)])[-1]

@@ -49,14 +49,16 @@ def findings(incident, **fields):
 
 
 def objection(incident, offer, answer, data=None):
-    planners = Planners(lambda _module, _args: answer, lambda _host: data or {"directory": {}})
+    planners = Planners(lambda _module, _args: answer, lambda _host: data or {"directory": {}, "states": []})
     return objection_to(incident.context(), incident.seen(), offer, planners)
 
 
 def asked(incident, offer):
     """Returns the module and its options, or None."""
     questions = [None]
-    planners = Planners(lambda *question: questions.append(question) or {}, lambda _host: {"directory": {}})
+    planners = Planners(
+        lambda *question: questions.append(question) or {}, lambda _host: {"directory": {}, "states": []}
+    )
     objection_to(incident.context(), incident.seen(), offer, planners)
     return questions[-1]
 

@@ -11,10 +11,13 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.target import period_text
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bundle import increments_in
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import snapshot_data
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 
 from tests.support.archives import archived_option
 from tests.unit.plugins.module_utils._module.host_tasks import run_task, staging_in
 from tests.unit.plugins.module_utils._operations.archive.scripted_host import START, TERM, ScriptedHost
+from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
 
 @pytest.fixture
@@ -35,13 +38,8 @@ def search(host, **options):
 @pytest.mark.option("request")
 @pytest.mark.parametrize(("stops_at_target", "bundled"), [(False, [3, 4, 5]), (True, [3, 4])])
 def test_increments_are_bundled_on_the_host(host, stops_at_target, bundled):
-    request = {
-        "snapshot": str(host.newest_backup),
-        "directory": str(host.offsite),
-        "wanted": {"file_name": "", "member_ids": ["1"], "cluster_id": "", "taken_at": 0},
-        "until": "3",
-        "stops_at_target": stops_at_target,
-    }
+    backup = snapshot_data(read_snapshot(str(host.backups / host.newest_backup.name)))
+    request = {"snapshot": backup, "until": "3", "stops_at_target": stops_at_target}
     places = {"data_dir": host.data_dir, "staging": staging_in(host.folder)}
 
     archive = run_task("member_replay", state="collected", request=request, **places)["archive"]
@@ -50,6 +48,21 @@ def test_increments_are_bundled_on_the_host(host, stops_at_target, bundled):
     assert [increment.header.last for increment in increments_in(str(places["staging"]))] == bundled
     assert run_task("member_replay", state="received", sha256=archive["sha256"], **places).ok
     assert run_task("member_replay", state="received", sha256="0", **places).refusal == "snapshot_damaged"
+
+
+def test_nothing_is_bundled_without_increments(host):
+    request = {"snapshot": snapshot_data(read_snapshot(str(SNAPSHOT))), "until": "end", "stops_at_target": True}
+    places = {"data_dir": host.data_dir, "staging": staging_in(host.folder)}
+
+    assert run_task("member_replay", state="collected", request=request, **places)["archive"] is None
+
+
+@pytest.mark.option("backup_dirs")
+def test_backups_increments_and_the_database_are_described(host):
+    states = run_task("member_replay", data_dir=host.data_dir, backup_dirs=[host.backups, "/absent"])["states"]
+
+    reached = {(state["kind"], state["raft_index"], bool(state["restore_from"])) for state in states}
+    assert reached == {("backup", 2, True), ("backup", 5, True), ("increment", 5, False), ("database", 6, False)}
 
 
 @pytest.mark.option("archived", "uses_wal")
