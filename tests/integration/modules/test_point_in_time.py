@@ -183,9 +183,22 @@ def test_a_deletion_is_listed_and_undone_after_a_compaction(version, tmp_path):
         assert contents(replay(cluster, halfway, cluster.leader, before_deletion)[1]) == contents(expected)
 
 
+@pytest.mark.etcd(size=3, timing="default")
+def test_end_has_the_last_acknowledged_write_in_one_wal_of_three(cluster, tmp_path):
+    backup = save(cluster, tmp_path / "backup.db")
+    put_many(cluster, "key", 10)
+    expected, survivor = save(cluster, tmp_path / "expected.db"), cluster.leader
+    for member in cluster.members:
+        member.kill()
+    zero_database(survivor)
+
+    assert contents(replay_to_end(cluster, backup, [survivor])[1]) == contents(expected)
+
+
 @pytest.mark.follows("entry_not_committed")
 @pytest.mark.etcd(size=3, timing="default")
-def test_end_has_the_last_acknowledged_write_and_no_uncommitted_one_without_any_database(cluster, tmp_path):
+def test_end_applies_a_request_of_unknown_outcome_and_an_index_leaves_it_out(cluster, tmp_path):
+    """The shorter WALs do not prove that it has failed, because their disks may have been reverted."""
     backup = save(cluster, tmp_path / "backup.db")
     put_many(cluster, "key", 10)
     expected, deposed = save(cluster, tmp_path / "expected.db"), cluster.leader
@@ -193,12 +206,13 @@ def test_end_has_the_last_acknowledged_write_and_no_uncommitted_one_without_any_
     for member in cluster.members:
         zero_database(member)
 
-    choice = choose(backup, cluster.members)
-    assert max(one.log["last_index"] for one in choice.candidates) > choice.last_index
-    assert choose(backup, cluster.members, choice.last_index + 1).code == "entry_not_committed"
-    _run, result = replay(cluster, backup, deposed, choice.last_index)
-    assert contents(result) == contents(expected)
-    assert search(backup, deposed, choice.last_index)["found"]["deletions"] == []
+    end = choose(backup, cluster.members).last_index
+    assert choose(backup, cluster.members, end + 1).code == "entry_not_committed"
+    assert (
+        read_snapshot(str(replay(cluster, backup, deposed, end)[1])).revision
+        == read_snapshot(str(expected)).revision + 1
+    )
+    assert contents(replay(cluster, backup, deposed, end - 1)[1]) == contents(expected)
 
 
 @pytest.mark.follows("wal_mismatch")
