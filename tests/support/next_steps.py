@@ -38,7 +38,7 @@ def options_in(step, start=""):
 
 def arguments_in(step, playbook=None):
     """Returns the `-e` arguments that a next step gives for `playbook`, or else for the playbook that printed it."""
-    variable = r"-e etcd_cluster_\w+=[\w,./-]*\w"
+    variable = r"-e etcd_cluster_\w+=[\w,./@-]*\w"
     start = rf"quorum\.etcd\.{playbook}\b" if playbook else rf"(?<!\w ){variable}|(?:use|with) {variable}"
     match = re.search(rf"(?:{start})(?: {variable})*", step)
     assert match, step

@@ -64,14 +64,19 @@ def kill_after_first_activation(site, **variables):
     assert set(site.pids.values()) == {"0"}
 
 
+def repeat_before_and_after_a_write(site, key, command):
+    assert site.changes("restore", **command) == []
+    put(site, key)
+    assert site.failure("restore", **command)["refusal"]["code"] == "already_restored"
+
+
 def test_the_same_command_finishes_a_killed_restore_and_then_changes_nothing(site):
     source, entries = deploy_and_write(site)
     command = {**source, "restore_until": entries["c"]}
     kill_after_first_activation(site, **command)
     assert list(dict(saved_results(site))) == ["n2"]
     site.play("restore", **command)
-    put(site, "later")
-    assert site.changes("restore", **command) == []
+    repeat_before_and_after_a_write(site, "later", command)
     assert keys(site) == ["a", "b", "c", "later"]
 
     earlier = {**source, "restore_until": entries["b"], "restore_again": "earlier"}
@@ -79,9 +84,8 @@ def test_the_same_command_finishes_a_killed_restore_and_then_changes_nothing(sit
     kill_after_first_activation(site, **earlier)
     delete_saved_results(site)
     site.play("restore", **earlier)
-    put(site, "last")
     delete_saved_results(site)
-    assert site.changes("restore", **earlier) == []
+    repeat_before_and_after_a_write(site, "last", earlier)
     assert keys(site) == ["a", "b", "last"]
 
 
@@ -96,10 +100,9 @@ def test_a_restore_that_version_0_4_has_begun_is_finished_and_not_repeated(site,
 
     site.environment = {}
     site.play("restore", **command)
-    put(site, "later")
     # This is the state if that version had finished the restore itself.
     site.on_all("rm -r /var/lib/quorum-etcd/etcd.restores")
-    assert site.changes("restore", **command) == []
+    repeat_before_and_after_a_write(site, "later", command)
     site.play("restore", "--check", **source, restore_until=entries["b"], restore_again="earlier")
 
     delete_saved_results(site)
