@@ -6,7 +6,11 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin, parse_origin
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import (
+    Origin,
+    parse_origin,
+    replaced_by_snapshot,
+)
 
 ORIGIN = Origin("c3", "main", "c1", {"c1": 120, "c2": 1_000_000_040}, min_lease_ttl=60, revoking_revisions=2)
 
@@ -44,3 +48,12 @@ UNREADABLE = {
 @pytest.mark.parametrize("text", UNREADABLE.values(), ids=UNREADABLE)
 def test_unreadable_record_is_no_origin(text):
     assert parse_origin(text) == Origin()
+
+
+@pytest.mark.parametrize(
+    ("cluster_id", "origin", "expected"),
+    [("c3", "", {"c3": 7}), ("", "", {"a1": 7}), ("c3", ORIGIN.text, {**ORIGIN.replaces, "c3": 7})],
+    ids=["first restore", "unknown cluster", "second restore"],
+)
+def test_restore_replaces_the_cluster_of_its_snapshot_and_those_before(cluster_id, origin, expected):
+    assert replaced_by_snapshot(cluster_id, ["a1"], 7, origin) == expected
