@@ -63,6 +63,7 @@ class KeyValue(t.NamedTuple):
     value: bytes
     mod_revision: int
     create_revision: int = 0
+    lease: int = 0
 
 
 class TxnResult(t.NamedTuple):

@@ -114,7 +114,10 @@ def txn(response: Fields) -> TxnResult:
         total += count(operation.get("response_range", {}))
         for fields in operation.get("response_range", {}).get("kvs") or ():
             key_values[_bytes_field(fields, "key")] = KeyValue(
-                _bytes_field(fields, "value"), _int_field(fields, "mod_revision"), _int_field(fields, "create_revision")
+                _bytes_field(fields, "value"),
+                _int_field(fields, "mod_revision"),
+                _int_field(fields, "create_revision"),
+                _int_field(fields, "lease"),
             )
     return TxnResult(bool(response.get("succeeded")), _int_field(_header(response), "revision"), key_values, total)
 

@@ -31,10 +31,10 @@ def list_keys(start: bytes, revision: int, limit: int) -> Fields:
     return {"success": [{"request_range": read}]}
 
 
-def compare_value(key: bytes, value: bytes) -> Fields:
+def compare_value(key: bytes, value: bytes, needs_lease: bool = False) -> Fields:
     """Returns a transaction that succeeds if the key has this value."""
-    # The response omits the stored value, which may have any size.
-    read = [{"request_range": {"key": key, "keys_only": True}}]
+    # The response omits the stored value, which may have any size. etcd 3.7 then omits the lease too.
+    read = [{"request_range": {"key": key, "keys_only": not needs_lease}}]
     return {"compare": [{"target": "VALUE", "key": key, "value": value}], "success": read, "failure": read}
 
 

@@ -157,6 +157,23 @@ def test_a_key_returns_only_with_its_lease(cluster, transport, tmp_path):
     assert stored(cluster) == {b"kept": (b"value", leases[b"kept"])}
 
 
+@pytest.mark.parametrize("transport", ["gateway", "grpc"])
+@pytest.mark.etcd(size=1)
+def test_a_key_that_another_lease_holds_is_never_overwritten(cluster, transport, tmp_path):
+    former, holder = -5, 2**62 + 1
+    for lease in (former, holder):
+        cluster.leader.gateway.call("/lease/grant", {"ID": str(lease), "TTL": "3600"})
+    for key in (b"leader", b"member"):
+        put(cluster, key, b"old", former)
+    backup = save(cluster, tmp_path / "backup.db")
+    put(cluster, b"leader", b"new", holder)
+    put(cluster, b"member", b"new", former)
+    options = {"transport": transport, "accept": ["keys_differ"]}
+    # A single key is compared in another way.
+    assert counts(plan(cluster, backup, ["leader"], **options)[0]) == {"taken_over": 1}
+    assert counts(plan(cluster, backup, **options)[0]) == {"taken_over": 1, "overwrite": 1}
+
+
 @pytest.mark.parametrize("has_gateway", [False, True])
 @pytest.mark.etcd(size=1, tls=True)
 def test_values_beyond_one_response_and_one_flow_control_window(cluster, has_gateway, tmp_path, monkeypatch):

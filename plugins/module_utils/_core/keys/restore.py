@@ -28,6 +28,8 @@ TERMINATING = "terminating"
 # The key differs, because it now records the allocation of another Kubernetes object.
 REASSIGNED = "reassigned"
 LEASE_GONE = "lease_gone"
+# The key differs, because a client has taken it over with another lease.
+TAKEN_OVER = "taken_over"
 # A client has written the key since the plan, so it is left alone.
 CHANGED_SINCE_PLAN = "changed_since_plan"
 # The key was restored, and a client has already changed or deleted it.
@@ -77,6 +79,7 @@ class Live(t.NamedTuple):
 
     mod_revision: int = 0
     has_same_value: bool = False
+    lease: int = 0
 
 
 class Source(t.NamedTuple):
@@ -130,8 +133,8 @@ def count_writes(outcomes: Outcomes) -> int:
     return sum(outcomes[outcome]["count"] for outcome in (CREATE, OVERWRITE) if outcome in outcomes)
 
 
-def plan_key(live: Live, is_lease_gone: bool, may_overwrite: bool) -> str:
-    """Returns what a restore does with one key of the backup, such as CREATE, given its state in the cluster."""
+def plan_key(live: Live, lease: int, is_lease_gone: bool, may_overwrite: bool) -> str:
+    """Returns what a restore does with a key that has this `lease` in the backup, given its state in the cluster."""
     if live.has_same_value:
         return SAME
     if is_lease_gone:
@@ -139,6 +142,9 @@ def plan_key(live: Live, is_lease_gone: bool, may_overwrite: bool) -> str:
         return LEASE_GONE
     if not live.mod_revision:
         return CREATE
+    if lease and live.lease not in (0, lease):
+        # A lock or a leader key would return to its former holder.
+        return TAKEN_OVER
     if may_overwrite:
         return OVERWRITE
     return DIFFERENT

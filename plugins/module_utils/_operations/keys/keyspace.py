@@ -97,7 +97,7 @@ class Keyspace:
         comparisons = []
         for key, value, _lease, _revision in batch:
             if key in stored:
-                comparisons.append(Live(stored[key].mod_revision, stored[key].value == value))
+                comparisons.append(Live(stored[key].mod_revision, stored[key].value == value, stored[key].lease))
             else:
                 comparisons.append(Live())
         return comparisons
@@ -157,7 +157,7 @@ class Keyspace:
     def _compare_one(self, record: Record) -> Live:
         """Compares a record with its key in the cluster. etcd does the comparison, and so need not send the value."""
         try:
-            result = self._txn(transactions.compare_value(record.key, record.value))
+            result = self._txn(transactions.compare_value(record.key, record.value, needs_lease=bool(record.lease)))
         except EtcdError as error:
             if error.code != errors.TOO_LARGE:
                 raise
@@ -166,7 +166,7 @@ class Keyspace:
         stored = result.found.get(record.key)
         if not stored:
             return Live()
-        return Live(stored.mod_revision, result.succeeded)
+        return Live(stored.mod_revision, result.succeeded, stored.lease)
 
     def _is_lease_gone(self, lease: int) -> bool:
         """Returns whether a lease no longer exists in the cluster; False for 0, which means no lease."""

@@ -33,7 +33,7 @@ def plan_writes(
         for batch in keyspace.batches(read_records(source)):
             for record, live in zip(batch, keyspace.compare(batch)):
                 is_lease_gone = not live.has_same_value and keyspace.is_lease_gone(record.lease)
-                outcome = rules.plan_key(live, is_lease_gone, may_overwrite)
+                outcome = rules.plan_key(live, record.lease, is_lease_gone, may_overwrite)
                 for review in reviews:
                     outcome = review.add(record, outcome)
                 tally.add(outcome, record.key)

@@ -34,6 +34,7 @@ _PLANNED = {
     keys.DIFFERENT: "! Keep {}, with another value in the cluster:",
     keys.TERMINATING: "! Keep {}, marked for deletion in the cluster:",
     keys.REASSIGNED: "! Keep {}, now allocated to another object:",
+    keys.TAKEN_OVER: "! Keep {}, now held with another lease:",
     keys.LEASE_GONE: "! Skip {} whose lease no longer exists:",
 }
 
@@ -130,7 +131,7 @@ def check_any_restored(run: Run, planned: Outcomes) -> t.Iterator[Refusal]:
     """Refuses a plan after which no selected key would have the value of the source."""
     notes = " ".join(_unrestored_notes(run, planned))
     if notes and not keys.has_writes(planned) and keys.SAME not in planned:
-        code = codes.NO_KEYS_SELECTED if set(planned) == {keys.LEASE_GONE} else codes.KEYS_DIFFER
+        code = codes.NO_KEYS_SELECTED if set(planned) <= {keys.LEASE_GONE, keys.TAKEN_OVER} else codes.KEYS_DIFFER
         yield Refusal(code, "none of the selected keys would be restored", notes)
 
 
@@ -150,6 +151,9 @@ def _unrestored_notes(run: Run, planned: Outcomes) -> t.Iterator[str]:
     if keys.REASSIGNED in planned:
         reassigned = describe_key_count(planned[keys.REASSIGNED])
         yield f"Kubernetes has given {reassigned} to another object. To restore such a key, make the holder give it up."
+    if keys.TAKEN_OVER in planned:
+        taken_over = describe_key_count(planned[keys.TAKEN_OVER])
+        yield f"A client now holds {taken_over} with another lease. To move such a lock or leader key, use that client."
     if keys.LEASE_GONE in planned:
         without_lease = describe_key_count(planned[keys.LEASE_GONE])
         yield f"The lease is gone for {without_lease}. Its client must write such a key again."

@@ -34,10 +34,16 @@ OWN = Source(hex_id(7), [hex_id(1)], 50, has_other_history=False)
         (Live(5, has_same_value=True), True, ["same", "same"]),
         (Live(5), False, ["different", "overwrite"]),
         (Live(5), True, ["lease_gone", "lease_gone"]),
+        (Live(5, lease=7), False, ["different", "overwrite"]),
+        (Live(5, lease=8), False, ["taken_over", "taken_over"]),
     ],
 )
 def test_the_outcome_of_a_key_without_and_with_consent(live, is_lease_gone, outcomes):
-    assert [restore.plan_key(live, is_lease_gone, may_overwrite) for may_overwrite in (False, True)] == outcomes
+    assert [restore.plan_key(live, 7, is_lease_gone, may_overwrite) for may_overwrite in (False, True)] == outcomes
+
+
+def test_a_key_without_a_lease_may_overwrite_one_that_has_got_a_lease():
+    assert restore.plan_key(Live(5, lease=8), 0, is_lease_gone=False, may_overwrite=True) == "overwrite"
 
 
 @pytest.mark.parametrize(

@@ -91,7 +91,7 @@ def test_the_plan_and_the_summary_of_written_keys_say_how_far_the_replay_is_veri
 @pytest.mark.parametrize(
     ("stage", "outcome"),
     [
-        *(("planned", outcome) for outcome in ("different", "terminating", "reassigned", "lease_gone")),
+        *(("planned", outcome) for outcome in ("different", "terminating", "reassigned", "taken_over", "lease_gone")),
         *(("written", outcome) for outcome in ("lease_gone", "changed_since_plan", "changed_again")),
     ],
 )
@@ -131,6 +131,7 @@ def test_a_list_ends_with_the_variable_that_it_lacks():
         *((outcomes(**{outcome: 1}), ["keys_differ"]) for outcome in ("different", "terminating", "reassigned")),
         (outcomes(different=1, lease_gone=1), ["keys_differ"]),
         (outcomes(lease_gone=1), ["no_keys_selected"]),
+        (outcomes(taken_over=1), ["no_keys_selected"]),
     ],
 )
 def test_a_plan_must_leave_a_key_with_the_value_of_the_source(planned, codes):
