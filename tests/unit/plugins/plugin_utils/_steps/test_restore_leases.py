@@ -86,12 +86,13 @@ def test_the_origin_of_the_replaced_cluster_is_not_reused():
     assert staged_on_each_host(run)[0] == 500
 
 
-def test_a_backup_has_the_time_in_its_record_but_never_that_of_its_file(tmp_path):
+def test_a_backup_has_the_time_in_its_record_or_name_but_never_that_of_its_file(tmp_path):
     def current_at(path):
         return play("restore_source.verify", Run("restore", restore_from=str(path)).context()).result["current_at"]
 
     assert current_at(SNAPSHOT) == unix_time(read_snapshot(str(SNAPSHOT)).taken_at)
     assert current_at(shutil.copy(SNAPSHOT, tmp_path / "copy.db")) == 0
+    assert current_at(shutil.copy(SNAPSHOT, tmp_path / "2026-12-18T02-00-00Z.db")) == unix_time("2026-12-18T02:00:00Z")
 
 
 @pytest.mark.parametrize(("until", "expected"), [("end", 9000), ("14", 1000)])
