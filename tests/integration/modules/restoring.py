@@ -72,6 +72,7 @@ def restored(
         "bump_revision": BUMP,
         "min_lease_ttl": MIN_LEASE_TTL,
         "origin": None,
+        "accept": [],
         "replace": False,
     }
     return restore_member({**given, **options}, check_mode)

@@ -117,7 +117,8 @@ def try_before_restoring(operator):
     assert unprepared["refusal"]["code"] == "offsite_unusable"
     operator.type(blocks("Download")[0])
 
-    one_file = operator.failure("restore", restore_from=str(max(download.glob("n1/*.db.age"))), **options)
+    backup = str(max(download.glob("n1/*.db.age")))
+    one_file = operator.failure("restore", restore_from=backup, backup_identity=options["backup_identity"])
     assert one_file["refusal"]["code"] == "later_writes_exist"
     operator.play("restore", "--check", *arguments_in(step_of(one_file)), **options)
     wrong = operator.failure("restore", "--check", restore_from=str(download), root_password="first-secret", **options)
