@@ -67,15 +67,15 @@ def _stored_snapshot(step: Step, directory: str) -> t.Iterator[tuple[str, str]]:
     Path(directory).parent.mkdir(0o700, parents=True, exist_ok=True)
     if not recipients:
         with staging_file(directory, 0) as path:
-            stored = store_snapshot(_take_snapshot(step, path), directory)
+            stored = store_snapshot(take_snapshot(step, path), directory)
         yield stored.path, stored.path
         return
     # The backup directory may be mirrored off-site, so it never has plaintext.
     with _plaintext.temporary_directory() as work_dir, staging_file(work_dir, 0) as path:
-        yield store_encrypted(_take_snapshot(step, path), directory, recipients).path, path
+        yield store_encrypted(take_snapshot(step, path), directory, recipients).path, path
 
 
-def _take_snapshot(step: Step, path: str) -> Snapshot:
+def take_snapshot(step: Step, path: str) -> Snapshot:
     """Takes a snapshot on the step's host, which verifies it, and fetches it to the controller's `path`."""
     Path(path).touch(0o600)
     call = step.etcd("member_keys", state="saved", dest=path, stall_timeout=step.run.options["stall_timeout"])

@@ -14,14 +14,14 @@ from ...module_utils._core.records.keys import ConflictData, Outcomes, OwnedData
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import deletions, key_restore, quota, replay
-from ...module_utils._core.role.data.key_commands import later_puts_text, source_file, without_conflicts_text
+from ...module_utils._core.role.data.key_commands import source_file, without_conflicts_text
 from ...module_utils._core.role.data.key_history import check_revision, history_text, selected_revision
 from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.keys.selection import select_keys
 from .._action import Result
 from .._scope import KEYS_HOST, QUERY_HOST, reads, writes
 from .._step import End, Step
-from . import increments, key_history, protections, snapshot_files, wal
+from . import increments, key_history, later_puts, protections, snapshot_files, wal
 from .later_writes import require_accepted
 
 
@@ -73,7 +73,6 @@ def plan(step: Step) -> Result:
         _show_later_writes(step, later_writes)
     if deletions.lists_deletions(run):
         step.show(history_text(run, source_file(run), key_history.search(step)))
-    _check_later_puts(step, later_writes)
     if run.options["restore_until"]:
         if isinstance(choice, Refusal):
             step.refuse(choice)
@@ -84,6 +83,8 @@ def plan(step: Step) -> Result:
     has_other_history = isinstance(later_writes, wal.Unusable) and later_writes.has_other_history
     if bundle and not has_other_history:
         has_other_history = wal.has_other_history(step)
+    if later_writes and not run.options["restore_until"]:
+        later_puts.check(step, bundle, later_writes, has_other_history)
     planned, owned, conflicts = _plan_writes(step, source, has_other_history)
     text = key_restore.plan_text(run, last_index, verification, planned["outcomes"])
     _check_conflicts(step, conflicts, planned["outcomes"], text)
@@ -115,16 +116,6 @@ def _show_later_writes(step: Step, later_writes: SearchData | wal.Unusable) -> N
         step.show(replay.unavailable_text(later_writes.cause))
     else:
         step.show(deletions.search_text(step.run, later_writes))
-
-
-def _check_later_puts(step: Step, later_writes: SearchData | wal.Unusable | None) -> None:
-    """Refuses to leave out the puts that preceded the deletion of selected keys, unless the user has accepted that."""
-    if later_writes is None or isinstance(later_writes, wal.Unusable) or not later_writes["lost_puts"]:
-        return
-    for refusal in key_restore.check_later_puts(step.run, later_writes["lost_puts"]):
-        if not refusal.is_accepted(step.run.options["accept"]):
-            step.show(later_puts_text(step.run, later_writes["lost_puts"]))
-        require_accepted(step, refusal)
 
 
 def _check_conflicts(step: Step, conflicts: list[ConflictData], outcomes: Outcomes, plan_text: str) -> None:

@@ -29,9 +29,11 @@ def restore_command(
 ) -> str:
     """Returns an ansible-playbook command that restores the keys matching `patterns` from a backup or a directory.
 
-    It also has the command line `options`, and those of the role's `variables` that are not blank.
+    It also has the command line `options`, and those of the role's `variables` that are not blank. Without a source
+    and patterns, it saves the cluster's history.
     """
-    arguments = [*run.options["command_line"]["arguments"], *extra_variable("restore_from", source), *options]
+    named = extra_variable("restore_from", source) if source else []
+    arguments = [*run.options["command_line"]["arguments"], *named, *options]
     for name, value in {**variables, "restore_keys": as_variable(patterns)}.items():
         if value:
             arguments += extra_variable(name, value)
