@@ -150,8 +150,8 @@ options:
     version_added: 1.0.0
   min_lease_ttl:
     description:
-      - Leases that were granted with a lower TTL, in seconds, are revoked when the members start. etcd gives every other
-        lease its full TTL again, so a lock or leader key returns to the client that held it in the snapshot.
+      - Leases that were granted with a lower TTL, in seconds, are revoked when the members start. etcd gives every
+        other lease its full TTL again, so a lock or leader key returns to the client that held it in the snapshot.
       - Set it to the age that the snapshot will have when the members start. V(0) keeps all leases.
       - It must be the same for all members, also when an interrupted restore is finished. Otherwise their logs differ,
         and a member may fail to start. It changes neither the IDs nor a member that is already restored.
