@@ -13,7 +13,8 @@ import yaml
 
 from tests.integration.existing.host import Host
 
-EXAMPLES = [Path(__file__).with_name(name) for name in ("kubernetes.yml", "patroni.yml")]
+PATRONI = Path(__file__).with_name("patroni.yml")
+EXAMPLES = [Path(__file__).with_name("kubernetes.yml"), PATRONI]
 
 
 def merged_examples() -> dict[str, Any]:

@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 import json
+import shlex
 import urllib.request
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 
 import yaml
 
@@ -85,6 +87,57 @@ def wait_for_etcd_contact(host: Host) -> None:
         f"Patroni on {host.name} to reach etcd",
         lambda: None if _get(host, "patroni")["dcs_last_seen"] > before else "no new contact",
     )
+
+
+def configure(hosts: Sequence[Host], **settings: object) -> None:
+    """Changes the configuration in etcd, and waits until every node has read it."""
+    changes = " ".join(f"--set {name}={json.dumps(value)}" for name, value in settings.items())
+    hosts[0].shell(f"patronictl -c {DIRECTORY} edit-config --force {changes}")
+    for host in (*hosts, *hosts):
+        wait_for_etcd_contact(host)
+
+
+def leader_of(hosts: Sequence[Host]) -> Host:
+    """Waits for a node that holds the leader key and runs as the primary."""
+
+    def leaders() -> list[Host]:
+        code = "curl --silent --output /dev/null --write-out '%{http_code}'"
+        return [host for host in hosts if host.shell(f"{code} {host.url(8008, 'http')}/primary") == "200"]
+
+    waiting.until("a primary", lambda: None if leaders() else "none", 120)
+    return leaders()[0]
+
+
+def switch_over(former: Host, primary: Host) -> None:
+    # A replica that is behind would fork the history, and the former primary could not follow it.
+    wait_for_replication(primary, former)
+    output = former.shell(f"timeout 120 patronictl -c {DIRECTORY} switchover --force --candidate {primary.name}")
+    assert "Successfully switched over" in output, output
+    wait_for_replication(former, primary)
+
+
+def wait_for_replication(replica: Host, primary: Host) -> None:
+    def check() -> str | None:
+        addresses = query(primary, "SELECT client_addr FROM pg_stat_replication WHERE replay_lsn >= sent_lsn")
+        return None if replica.address in addresses.split() else "it does not"
+
+    waiting.until(f"{replica.name} to replicate", check, 120)
+
+
+@contextmanager
+def replication_stalled(replica: Host, primary: Host) -> Iterator[None]:
+    """Keeps the replica from the primary's PostgreSQL during the block. Patroni's own port stays open."""
+    rule = f"INPUT -p tcp -s {replica.address} --dport 5432 -j REJECT --reject-with tcp-reset"
+    primary.shell(f"iptables --insert {rule}")
+    try:
+        query(primary, "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_replication")
+        yield
+    finally:
+        primary.shell(f"iptables --delete {rule}")
+
+
+def query(host: Host, statement: str) -> str:
+    return host.shell(f"timeout 60 psql -h /tmp -U postgres --no-align --tuples-only -c {shlex.quote(statement)}")
 
 
 def _get(host: Host, path: str) -> dict:

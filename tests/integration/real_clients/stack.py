@@ -38,19 +38,40 @@ from tests.support.site import Site
 DEMOTION = re.compile(r"demot(ing|ed) self", re.IGNORECASE)
 
 
-class Stack(Site):
+class ExampleSite(Site):
     """`groups` is the inventory; change it between runs as an operator would. `variables` have their prefix."""
 
-    def __init__(self, folder: Path, machines: Sequence[Host], cleanup: ExitStack) -> None:
+    def __init__(self, folder: Path, machines: Sequence[Host], groups: dict[str, Any]) -> None:
         super().__init__(folder, {host.name: {"etcd_address": host.address} for host in machines})
-        self.groups = inventory.merged_examples()
+        self.groups = groups
         self.variables = self.groups["etcd"]["vars"]
         # The members share one disk, on which they would wait for each other.
         self.variables["etcd_cluster_settings"] = {"unsafe-no-fsync": True}
         self.client_hosts = machines[:2]
         self.hosts = {f"etcd{number}": host for number, host in enumerate(machines[2:], 1)}
-        for group in ("control_plane", "postgres"):
+        for group in groups.keys() - {"etcd"}:
             self.hosts.update(zip(self.groups[group]["hosts"], self.client_hosts, strict=True))
+
+    def use_release(self, version: str) -> str:
+        """Points the inventory at an archive of this etcd version. Returns the full version."""
+        version = releases.find(version).version
+        archive = archives.pack(self.folder, version)
+        self.variables.update(
+            etcd_cluster_install_from="archive",
+            etcd_cluster_archive=str(archive),
+            etcd_cluster_archive_checksum=Path(f"{archive}.checksum").read_text(),
+        )
+        return version
+
+    def inventory_content(self) -> dict[str, Any]:
+        return inventory.connected(self.groups, self.hosts)
+
+
+class Stack(ExampleSite):
+    """The hosts of both example inventories, with their clients installed."""
+
+    def __init__(self, folder: Path, machines: Sequence[Host], cleanup: ExitStack) -> None:
+        super().__init__(folder, machines, inventory.merged_examples())
         self._machines = machines
         self._cleanup = cleanup
         ca = trustme.CA()
@@ -68,17 +89,6 @@ class Stack(Site):
         self._cleanup.callback(self._config_maps.close)
         self._inserts = InsertLoad(self.client_hosts)
 
-    def use_release(self, version: str) -> str:
-        """Points the inventory at an archive of this etcd version. Returns the full version."""
-        version = releases.find(version).version
-        archive = archives.pack(self.folder, version)
-        self.variables.update(
-            etcd_cluster_install_from="archive",
-            etcd_cluster_archive=str(archive),
-            etcd_cluster_archive_checksum=Path(f"{archive}.checksum").read_text(),
-        )
-        return version
-
     def swap(self, old: str, new: str) -> None:
         """Puts the host `new` in the place of `old` in the etcd group."""
         members = self.groups["etcd"]["hosts"]
@@ -87,9 +97,6 @@ class Stack(Site):
     @property
     def members(self) -> dict[str, Host]:
         return {name: self.hosts[name] for name in self.groups["etcd"]["hosts"]}
-
-    def inventory_content(self) -> dict[str, Any]:
-        return inventory.connected(self.groups, self.hosts)
 
     def report(self) -> Report:
         """What happened since the last report."""
