@@ -43,10 +43,12 @@ def keys_on(member):
 def restore_all(cluster, snapshot, **options):
     """Stops and restores each member. Returns the first one's result."""
     urls = {member.name: [member.peer_url] for member in cluster.members}
+    # A neighboring directory may have another test's snapshot, whose members had the same ports and so the same IDs.
+    options.update(initial_cluster=urls, replace=True, accept=["later_writes_exist"])
     results = []
     for member in cluster.members:
         member.kill()
-        results.append(restored(snapshot, member.data_dir, member.name, initial_cluster=urls, replace=True, **options))
+        results.append(restored(snapshot, member.data_dir, member.name, **options))
     return results[0]
 
 

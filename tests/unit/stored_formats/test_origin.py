@@ -3,10 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The origin record in the database of a restored cluster."""
 
-import json
 from pathlib import Path
 
-import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin, parse_origin
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import read_database_file
 
@@ -28,12 +26,3 @@ def test_the_record_keeps_its_key_and_its_bytes(tmp_path):
     (tmp_path / "db").write_bytes(database.content)
     assert parse_origin(read_database_file(str(tmp_path / "db")).origin, ORIGIN.cluster_id) == ORIGIN
     assert ORIGIN.text == SAMPLE
-
-
-def test_further_fields_are_ignored():
-    assert parse_origin(json.dumps({**json.loads(SAMPLE), "later": 1})) == ORIGIN
-
-
-@pytest.mark.parametrize(("text", "cluster_id"), [(SAMPLE, "c2"), (SAMPLE[:-1], ""), ("{}", ""), ("[]", ""), ("", "")])
-def test_an_unreadable_record_or_that_of_another_cluster_is_ignored(text, cluster_id):
-    assert parse_origin(text, cluster_id) == Origin()

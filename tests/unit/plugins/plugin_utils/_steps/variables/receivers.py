@@ -35,6 +35,7 @@ def _snapshot(run):
     planned = restoring()
     run.plan.update(planned.plan)
     run.shared["snapshot"] = planned.shared["snapshot"]
+    with_logs(run)
 
 
 def _backup_on_h1(run):
