@@ -141,6 +141,10 @@ robustness: environment releases ## Run random membership changes with faults, t
 life-cycles: environment releases images ## Take clusters through random playbooks, inventory changes and faults [MINUTES=60 SEED=7 ARGS="--commit HEAD~"]
 	@$(ROBUSTNESS) life-cycles $(if $(MINUTES),--minutes $(MINUTES) --runs 1000) $(if $(SEED),--seed $(SEED)) $(ARGS)
 
+.PHONY: disasters
+disasters: environment releases ## Check every restore and recovery after random disasters [MINUTES=30 SEED=7 ARGS="--runs 1"]
+	@$(ROBUSTNESS) disasters $(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED)) $(ARGS)
+
 .PHONY: track-record
 track-record: environment releases ## Try to reproduce known etcd membership bugs [ARGS="learner-update --release 3.5"]
 	@$(ROBUSTNESS) track-record $(ARGS)

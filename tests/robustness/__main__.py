@@ -21,6 +21,7 @@ from .again import load_report, shorten
 from .carry_out import carry_out, steps_of
 from .compare import compare
 from .composer import compose
+from .disasters import search as disasters
 from .life_cycle import search as life_cycles
 from .mirror import side_by_side
 from .properties import ALWAYS, SOMETIMES, Count, unmet
@@ -193,6 +194,7 @@ def main() -> int:
     report_parser.set_defaults(act=report)
     add_track_record(commands)
     life_cycles.add_arguments(commands.add_parser("life-cycles", help="playbooks, inventory changes and faults"))
+    disasters.add_arguments(commands.add_parser("disasters", help="restores and recoveries after generated disasters"))
     arguments = parser.parse_args()
     try:
         return int(arguments.act(arguments))

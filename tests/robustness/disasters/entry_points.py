@@ -1,0 +1,176 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The entry points that restore data. Each runs the steps of its task file up to the snapshot that it would install."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+from dataclasses import dataclass, field
+from unittest import mock
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import diagnosis
+
+from .actions import run_action
+from .contents import Database, read_database
+from .play import Failed, Play
+
+_DRILL_OPTIONS = {"restore_from": "src", "restore_until": "until", "accept": "accept"}
+
+
+@dataclass(frozen=True)
+class Request:
+    """An entry point with role variables, as on a command line."""
+
+    entry_point: str
+    variables: tuple[tuple[str, str], ...] = ()
+
+    @classmethod
+    def of(cls, entry_point, **variables):
+        return cls(entry_point, tuple(sorted(variables.items())))
+
+    def get(self, name):
+        return dict(self.variables).get(name, "")
+
+    def __str__(self):
+        return " ".join([self.entry_point, *(f"{name}={value}" for name, value in self.variables)])
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The restored data, or else a code with its message and remedies. `status` has only the latter."""
+
+    data: Database | None = None
+    code: str = ""
+    message: str = ""
+    remedies: list = field(default_factory=list)
+    output: str = ""
+
+
+def run(site, request, installs=False):
+    """Runs an entry point. Unless it `installs` the result on the hosts, or restores keys, it changes nothing."""
+    variables = dict(request.variables)
+    backups = set(site.backup_dir.iterdir())
+    is_playbook = request.entry_point in _PLAYBOOKS
+    with Play(site, request.entry_point if is_playbook else "status", variables) as play, _captured() as output:
+        try:
+            outcome = {**_PLAYBOOKS, **_TASKS}[request.entry_point](play, variables)
+            if installs:
+                _install(play)
+        except Failed as failed:
+            reason = failed.result.get("refusal") or failed.result.get("error") or {"code": "failed"}
+            remedies = _remedies([advice.next_step_in(reason)])
+            outcome = Outcome(None, reason["code"], str(failed), remedies, output.getvalue())
+    for path in () if installs else set(site.backup_dir.iterdir()) - backups:
+        path.unlink()
+    return outcome
+
+
+def back_up(site):
+    """Runs the playbook `backup`."""
+    with Play(site, "backup", {}) as play, _captured():
+        play.everywhere("hosts.inspect_briefly", "observed")
+        play.once("backup.take")
+
+
+@contextlib.contextmanager
+def _captured():
+    with contextlib.redirect_stdout(io.StringIO()) as output, contextlib.redirect_stderr(output):
+        yield output
+
+
+def _remedies(steps):
+    return list(advice.remedies_of(advice.in_order(*steps), advice.PLAYBOOK))
+
+
+def _restore(play, _variables):
+    play.once("restore_source.verify", "snapshot")
+    play.everywhere("hosts.inspect", "observed")
+    play.everywhere("replay.read_logs", "logs")
+    play.once("replay.apply", "snapshot")
+    plan = play.once("plan.cluster", "plan")
+    source = play.once("snapshot_files.fetch", "snapshot")
+    return Outcome(read_database(source["file"]) if plan["restore"] else Database(play.site.keys(), frozenset()))
+
+
+def _recover(play, _variables):
+    play.everywhere("hosts.inspect", "observed")
+    play.everywhere("replay.read_logs", "logs")
+    play.everywhere("recover.read_data_dir", "data_dir")
+    if play.once("recover.plan_recovery", "recovery")["action"] != "recover":
+        return _start(play, {})
+    saved = play.once("recover.save_survivor", "snapshot", is_trial=True)
+    play.once("plan.cluster", "plan")
+    return Outcome(read_database(saved["file"]))
+
+
+def _install(play):
+    """Makes the moves of a restore. The test bed stops and starts the members."""
+    if play.result("plan")["disposal"]["takes_backup"]:
+        play.once("backup.take")
+    for host in play.site.hosts.values():
+        host.member.data_dir.mkdir(exist_ok=True)
+    play.everywhere("restore.stage", "staged_data")
+    play.everywhere("restore.record_revision")
+    play.site.crash()
+    play.everywhere("restore.activate", "restored")
+    play.everywhere("recover.end_recovery")
+
+
+def _status(play, _variables):
+    play.everywhere("hosts.inspect_briefly", "observed")
+    # The result has the next steps only as text.
+    with mock.patch.object(diagnosis, "_findings_result", wraps=diagnosis._findings_result) as reported:
+        play.once("diagnosis.status")
+    _run, findings = reported.call_args.args
+    steps = [finding.next_step for finding in findings]
+    return Outcome(None, "advice", advice.wording(advice.in_order(*steps), advice.PLAYBOOK), _remedies(steps))
+
+
+def _start(play, _variables):
+    """Returns the data with which the members would resume, if a majority can start."""
+    data = play.site.resumed_data()
+    return Outcome(data) if data else Outcome(None, "no_quorum", "too few members can start")
+
+
+def _restore_keys(play, _variables):
+    play.everywhere("hosts.inspect_briefly", "observed")
+    play.once("restore_source.verify", "snapshot")
+    play.everywhere("replay.read_logs", "logs")
+    play.once("restore_keys.plan", "key_plan")
+    play.once("restore_keys.write", "written_keys")
+    return Outcome(Database(play.site.keys(), frozenset()))
+
+
+def _task(play, module, arguments, host="h1"):
+    # Only the advice for a playbook keeps its commands.
+    environment = {advice.CONTEXT_VARIABLE: advice.PLAYBOOK}
+    result = run_action(play.site.hosts[host], module, arguments, False, play.temporary, environment)
+    if result.get("failed"):
+        raise Failed(result)
+
+
+def _drill(play, variables):
+    output = play.temporary / "drilled.db"
+    options = {_DRILL_OPTIONS[name]: value for name, value in variables.items() if name in _DRILL_OPTIONS}
+    _task(play, "etcd_backup", {**options, "replay_with": str(play.site.binary), "output": str(output)})
+    return Outcome(read_database(output))
+
+
+def _save_data_dir(play, variables):
+    output = play.temporary / "saved.db"
+    arguments = {
+        "data_dir": str(play.site.hosts[variables["host"]].member.data_dir),
+        "dest": str(output),
+        "program": str(play.site.binary),
+        "database_only": "recover_database_only" in variables,
+        "accept": list(filter(None, variables.get("accept", "").split(","))),
+    }
+    _task(play, "etcd_data_dir_snapshot", arguments, variables["host"])
+    return Outcome(read_database(output))
+
+
+_PLAYBOOKS = {"restore": _restore, "recover": _recover, "status": _status, "restore_keys": _restore_keys}
+_TASKS = {"drill": _drill, "etcd_data_dir_snapshot": _save_data_dir, "start": _start}

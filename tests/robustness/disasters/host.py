@@ -1,0 +1,114 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A member of the test bed as a host of the role: its files, its timers' jobs, and the modules that run on it."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import json
+import os
+import shutil
+from unittest import mock
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.service.jobs import STATE_DIR
+from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_jobs
+
+from tests.integration.modules.driver import run_main
+from tests.support.archives import ArchivingHost
+
+SERVICE = "etcd-of-nobody"
+BACKUP_DIR = "/var/backups/etcd-of-nobody"
+_PROGRAMS = {"systemctl": '#!/bin/sh\necho "$UNIT_PROPERTIES"\n', "journalctl": "#!/bin/sh\n"}
+
+
+class Host:
+    """A host whose files, other than the member's data, are below `root`. It uploads to the directory `prefix`.
+
+    `inspections` keeps the results of etcd_host_info, which would take a third of the time. Clear it after a change.
+    """
+
+    def __init__(self, member, root, prefix):
+        self.member = member
+        self.root = root
+        self.clock_error = 0
+        self.is_cut_off = False
+        self.inspections = {}
+        self._prefix = prefix
+        self._programs = root.with_name("programs")
+        for directory in (prefix, self._programs):
+            directory.mkdir(parents=True, exist_ok=True)
+        for name, text in _PROGRAMS.items():
+            (self._programs / name).write_text(text)
+            (self._programs / name).chmod(0o755)
+        self.reinstall()
+        self.configure()
+
+    @property
+    def is_configured(self):
+        return (self.root / "etc").exists()
+
+    def reinstall(self):
+        """Deletes all files but the member's data."""
+        shutil.rmtree(self.root, ignore_errors=True)
+        data_dir = self.member.data_dir
+        upload = ["cp", "{path}", f"{self._prefix}/{{name}}"]
+        self.jobs = ArchivingHost(self.root, {}, data_dir, offsite_command=upload, keep=3, wal_dir="")
+        self.jobs.settings["data_dir"] = str(data_dir)
+        # All hosts have the same paths, and the controller has none of them.
+        self._paths = {
+            BACKUP_DIR: str(self.jobs.backups),
+            f"{STATE_DIR}/{SERVICE}-archive": str(self.jobs.state_dir),
+            STATE_DIR: f"{self.root}/state",
+            "/etc/": f"{self.root}/etc/",
+        }
+
+    def configure(self):
+        """Creates the files by which the role recognizes its own member and timers."""
+        unit = f"systemd/system/{SERVICE}"
+        files = dict.fromkeys(("etcd/etcd.env", f"{unit}.service", f"{unit}-backup.timer", f"{unit}-archive.timer"), "")
+        files[f"{unit}-backup.service"] = f"[Service]\nExecStart=python3 backup.pyz {self.jobs.config('backup')}\n"
+        for name, text in files.items():
+            path = self.root / "etc" / name
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(text)
+
+    def run_job(self, job, endpoints):
+        """Runs a timer's job. It may fail, as on a member without quorum."""
+        reachable = [self.member.client_url] if self.is_cut_off else endpoints
+        self.jobs.settings["connection"] = {"endpoints": reachable, "request_timeout": 1 if self.is_cut_off else 10}
+        path = self.jobs.config(job)
+        if job == "archive":
+            settings = json.loads(self.root.joinpath("archive.conf").read_text())
+            settings.update(client_urls=[self.member.client_url], request_timeout=1 if self.is_cut_off else 10)
+            self.root.joinpath("archive.conf").write_text(json.dumps(settings))
+        with contextlib.redirect_stdout(io.StringIO()), contextlib.redirect_stderr(io.StringIO()) as errors:
+            scheduled_jobs.main([path])
+        return errors.getvalue().strip()
+
+    def run_module(self, name, arguments, check_mode, environment):
+        """Runs a module in this process, with the host's paths and a stand-in for its systemd."""
+        text = json.dumps(arguments)
+        if name != "etcd_host_info":
+            return json.loads(self._run_module(name, text, check_mode, environment))
+        if text not in self.inspections:
+            self.inspections[text] = self._run_module(name, text, check_mode, environment)
+        return json.loads(self.inspections[text])
+
+    def _run_module(self, name, text, check_mode, environment):
+        for seen, real in self._paths.items():
+            text = text.replace(f'"{seen}', f'"{real}')
+        path = os.pathsep.join([str(self._programs), os.environ["PATH"]])
+        with mock.patch.dict(os.environ, environment, PATH=path, UNIT_PROPERTIES=self._unit_properties()):
+            run = run_main(name, json.loads(text), check_mode)
+        text = json.dumps({**run.json, "warnings": run.warnings.splitlines()})
+        for seen, real in self._paths.items():
+            text = text.replace(real, seen)
+        return text
+
+    def _unit_properties(self):
+        if not self.is_configured:
+            return "LoadState=not-found\nActiveState=inactive"
+        state = "active" if self.member.is_running else "inactive"
+        return f"LoadState=loaded\nUnitFileState=enabled\nActiveState={state}\nMainPID={self.member.pid or 0}"

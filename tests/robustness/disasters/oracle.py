@@ -1,0 +1,120 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides which writes a run must return, from the ledger and the files. Shares no code with the collection."""
+
+from __future__ import annotations
+
+from .files import BACKUP, DATABASE, DOWNLOAD, INCREMENT, WAL
+from .ledger import KEYS
+
+
+class Oracle:
+    """The judge of one request. `files` are those that it can see, and `needed` the writes that they show.
+
+    `needed` leaves out the writes whose loss the request or an earlier restore has confirmed, other than by `accept`.
+    """
+
+    def __init__(self, site, files, request):
+        self._ledger = site.ledger
+        self._request = request
+        source, _at, label = request.get("restore_from").partition("@")
+        self.files = [
+            file for file in files if file.cluster_id in site.cluster_ids and _can_see(site, request, source, file)
+        ]
+        self._named = [file for file in self.files if file.kind == BACKUP and file.path.name == source.split("/")[-1]]
+        counted = self.files
+        if label:
+            counted = [file for file in counted if f"{file.cluster_id:x}" == label.partition("-")[0]]
+        shown = _union(self._without_forgotten(site, counted)) - self._ledger.given_up
+        # No state has both sides of a fork. The side that the cluster has continued counts, if a file shows it.
+        continued = _union(counted) - self._ledger.abandoned
+        self.forked = {number for number in shown & self._ledger.abandoned if max(continued, default=0) > number}
+        self.needed = shown - self.forked
+
+    def _without_forgotten(self, site, files):
+        """Leaves out the files whose writes are all in a member's data that `forget` gives up."""
+        if not self._request.get("forget"):
+            return files
+        with_database = {file.place for file in self.files if file.kind == DATABASE}
+        members = [file for file in self.files if file.kind in (DATABASE, WAL) and file.place in with_database]
+        if self._request.get("restore_until"):
+            sources = self._named or [file for file in files if file.place == DOWNLOAD]
+            restored = max((file.cluster_id for file in sources), key=site.cluster_ids.index, default=None)
+            members = [file for file in members if file.cluster_id != restored]
+        return [
+            file
+            for file in files
+            if not file.writes <= _union(member for member in members if member.cluster_id == file.cluster_id)
+        ]
+
+    def lacking(self, data):
+        """Returns the needed writes that a result lacks, unless the request names an entry or accepts a loss."""
+        request = self._request
+        if request.get("restore_until").isdigit() or "later_writes_exist" in request.get("accept"):
+            return frozenset()
+        return self.needed - data.writes
+
+    def is_real_state(self, data):
+        """Returns whether the cluster once had exactly these writes and values."""
+        last = self._ledger.writes.get(max(data.writes, default=0))
+        values = {key: value for key, value in data.keys.items() if key.startswith(KEYS)}
+        return (
+            last is not None
+            and data.writes == last.before | {max(data.writes)}
+            and values == self._ledger.values_after(data.writes)
+        )
+
+    def left_behind(self, writes, gathers=False):
+        """Returns the further writes of a state that the files lead to, and that has all needed ones of `writes`.
+
+        The backup and its increments must be in one place, unless the operator `gathers` them.
+        """
+        have = writes & self.needed
+        better = [state & self.needed for state in self._reachable(gathers) if state & self.needed > have]
+        return max(better, key=len, default=have) - have
+
+    def can_be_complete(self):
+        """Returns whether the request's own source leads to all needed writes."""
+        request = self._request
+        if self._named and not request.get("restore_until"):
+            return self.needed <= self._named[0].writes
+        source = request.get("restore_from")
+        bases = [file for file in self._named if str(file.path) == source or file.place != DOWNLOAD] or self._named
+        if not bases:
+            is_base = (lambda file: file.place == DOWNLOAD) if source else (lambda file: file.kind == DATABASE)
+            bases = list(filter(is_base, self.files))
+        return any(self.needed <= state for state in self._reachable(gathers=False, bases=bases))
+
+    def _reachable(self, gathers, bases=None):
+        intact = [file for file in self.files if file.is_intact]
+        wals = [file for file in intact if file.kind == WAL]
+        for base in intact if bases is None else filter(intact.__contains__, bases):
+            if base.kind == DATABASE:
+                yield self._continued(base, base.writes, [wal for wal in wals if wal.place == base.place])
+            elif base.kind == BACKUP:
+                increments = [file for file in intact if file.kind == INCREMENT]
+                archived = self._continued(
+                    base, base.writes, [file for file in increments if gathers or file.place == base.place]
+                )
+                yield archived
+                yield from (self._continued(base, archived, [wal]) for wal in wals)
+
+    def _continued(self, base, state, logs):
+        """Returns the state to which these logs lead. At a fork, that is the later branch."""
+        logged = _union(log for log in logs if log.cluster_id == base.cluster_id)
+        while following := [number for number in logged if self._ledger.writes[number].before == state]:
+            state |= {max(following)}
+        return state
+
+
+def _can_see(site, request, source, file):
+    if request.entry_point == "etcd_data_dir_snapshot":
+        return file.place == request.get("host") and file.kind in (DATABASE, WAL)
+    if request.entry_point in ("drill", "etcd_snapshot_restore"):
+        return file.place == DOWNLOAD
+    return file.place != DOWNLOAD or source.startswith(str(site.bucket))
+
+
+def _union(files):
+    return frozenset().union(*(file.writes for file in files))

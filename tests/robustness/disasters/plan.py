@@ -1,0 +1,135 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Generates a disaster from a seed: the life of a cluster, its end, and the damage to what is left."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from random import Random
+
+HOSTS = ("h1", "h2", "h3")
+PAUSES = (0, 0, 20, 60, 600, 3600)
+CLOCK_ERRORS = (-86400, -3600, -90, 90, 3600, 86400)
+FILE_DAMAGE = ("truncated", "emptied", "flipped", "unfinished")
+LIFE_FAULTS = ("partition", "stale member", "reverted member", "reverted cluster", "restore", "neighbor", "clock")
+# The faults after the end of the cluster, with their events. The first also happen to a cluster that survives.
+FILE_FAULTS = {"lost file": "lose_file", "damaged file": "damage_file", "expiry": "expire_files"}
+END_FAULTS = {
+    **FILE_FAULTS,
+    "damaged database": "damage_database",
+    "lost WAL": "lose_wal",
+    "reverted disk": "revert_disk",
+}
+
+
+@dataclass(frozen=True)
+class Event:
+    """A call of the method `action` of a Site, `pause` seconds after the previous event."""
+
+    action: str
+    arguments: tuple = ()
+    pause: int = 0
+
+    def __str__(self):
+        return f"{self.action}({', '.join(map(str, self.arguments))})"
+
+
+@dataclass(frozen=True)
+class Disaster:
+    """The events of one seed. Without `faults`, hosts may still be lost, but every job has run and no file is harmed.
+
+    With `shares_prefix`, all hosts upload to one directory. With `is_accident`, the cluster survives and loses keys.
+    """
+
+    seed: int
+    faults: tuple[str, ...]
+    shares_prefix: bool
+    is_accident: bool
+    events: tuple[Event, ...]
+
+
+def generate(seed):
+    return _Generator(seed).disaster()
+
+
+class _Generator:
+    def __init__(self, seed):
+        self.seed = seed
+        self.random = Random(seed)
+        self.events = []
+
+    def disaster(self):
+        random = self.random
+        is_accident = random.random() < 0.2
+        kinds = [*LIFE_FAULTS, "restore", *(FILE_FAULTS if is_accident else END_FAULTS)]
+        faults = random.choices(kinds, k=random.choice((0, 1, 2, 2, 3, 3, 4)))
+        self._add("write", 3)
+        for host in HOSTS:
+            self._add("back_up", host)
+        self._add("back_up_to_controller")
+        self._work()
+        self._add("copy_disks")
+        self._work()
+        in_life = [fault for fault in faults if fault in LIFE_FAULTS]
+        for number, fault in enumerate(in_life, 1):
+            self._add_life_fault(fault, may_last=number == len(in_life) and not is_accident)
+        self._add_end(is_accident, [fault for fault in faults if fault in END_FAULTS])
+        return Disaster(self.seed, tuple(faults), random.random() < 0.5, is_accident, tuple(self.events))
+
+    def _add(self, action, *arguments):
+        self.events.append(Event(action, arguments, self.random.choice(PAUSES)))
+
+    def _fraction(self):
+        return self.random.randrange(100) / 100
+
+    def _work(self, hosts=HOSTS):
+        """Adds writes, between which some of these hosts run their timers."""
+        random = self.random
+        for _round in range(random.randint(1, 3)):
+            self._add("write", random.randint(1, 4))
+            for host in random.sample(hosts, random.randint(1, len(hosts))):
+                self._add("archive" if random.random() < 0.8 else "back_up", host)
+            if random.random() < 0.2:
+                self._add("back_up_to_controller")
+
+    def _add_life_fault(self, fault, may_last):
+        """Adds a fault of the running cluster. With `may_last`, a member may stay away until the end."""
+        random = self.random
+        host = random.choice(HOSTS)
+        if fault in ("partition", "stale member"):
+            self._add("cut_off" if fault == "partition" else "stop", host)
+            self._work([other for other in HOSTS if other != host])
+            for _run in range(random.randint(0, 2)):
+                self._add(random.choice(("back_up", "archive")), host)
+            if may_last and random.random() < 0.8:
+                return
+            self._add("bring_back", host)
+        elif fault in ("reverted member", "reverted cluster"):
+            self._add("copy_disks")
+            self._work()
+            self._add("revert", (host,) if fault == "reverted member" else HOSTS, random.random() < 0.5)
+        elif fault == "restore":
+            self._add("restore", random.choice(("rollback", "total loss", "recovery")), self._fraction())
+            if may_last and random.random() < 0.2:
+                return
+        elif fault == "neighbor":
+            self._add("run_neighbor", random.randint(1, 30))
+        else:
+            self._add("set_clock", host, random.choice(CLOCK_ERRORS))
+        self._work()
+
+    def _add_end(self, is_accident, faults):
+        random = self.random
+        if random.random() < 0.5:
+            self._add("write", random.randint(1, 3))
+        if is_accident:
+            self._add("delete_keys")
+        else:
+            self._add("crash")
+            for host in random.sample(HOSTS, random.choice((2, 2, 3, 3) if not faults else (1, 2, 2, 3))):
+                self._add(random.choice(("lose_host", "lose_data")), host)
+        for fault in faults:
+            how = (random.choice(FILE_DAMAGE),) if fault == "damaged file" else ()
+            for _time in range(random.randint(1, 3)):
+                self._add(END_FAULTS[fault], self._fraction(), *how)

@@ -1,0 +1,99 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`python -m tests.robustness disasters`: plays consecutive seeds, and prints the counts."""
+
+from __future__ import annotations
+
+import itertools
+import tempfile
+import time
+import traceback
+from collections import Counter
+from dataclasses import dataclass, field
+from pathlib import Path
+from random import SystemRandom
+
+from .files import find_files
+from .plan import generate
+from .site import Site
+from .trial import VERDICTS, Trial
+
+
+@dataclass
+class Total:
+    disasters: int = 0
+    faults: Counter = field(default_factory=Counter)
+    verdicts: Counter = field(default_factory=Counter)
+    failed_seeds: list = field(default_factory=list)
+
+
+def play(seed, version=None):
+    """Plays a disaster. Returns its verdicts by kind of run, and a report of its violations, if any."""
+    disaster = generate(seed)
+    with tempfile.TemporaryDirectory() as folder, Site(disaster, Path(folder), version) as site:
+        trial = Trial(disaster, site)
+        try:
+            trial.play()
+        except Exception:  # noqa: BLE001  # the other seeds still run
+            trial.violations.append(traceback.format_exc())
+        report = _report(trial).replace(folder, "") if trial.violations else ""
+    return trial.counts, report
+
+
+def _report(trial):
+    disaster = trial.disaster
+    lines = [*trial.violations, f"events: {' '.join(map(str, disaster.events))}"]
+    lines.append(f"clusters: {' '.join(f'{cluster_id:x}' for cluster_id in trial.site.cluster_ids)}")
+    lines.append(f"given up: {_ranges(trial.site.ledger.given_up)}; abandoned: {_ranges(trial.site.ledger.abandoned)}")
+    for file in find_files(trial.site):
+        lines.append(f"{file.place:10} {file.path.name} {'' if file.is_intact else 'damaged '}{_ranges(file.writes)}")
+    return "\n".join(lines)
+
+
+def _ranges(numbers):
+    runs = itertools.groupby(enumerate(sorted(numbers)), lambda pair: pair[1] - pair[0])
+    return ",".join(f"{run[0][1]}-{run[-1][1]}" for run in (list(pairs) for _offset, pairs in runs))
+
+
+def search(arguments):
+    """Plays one disaster at a time, and returns the exit code."""
+    total = Total()
+    deadline = time.monotonic() + 60 * arguments.minutes
+    for seed in itertools.islice(itertools.count(arguments.seed), arguments.runs):
+        began = time.monotonic()
+        if began > deadline:
+            break
+        faults = generate(seed).faults or ("none",)
+        counts, report = play(seed, arguments.release)
+        print(f"seed {seed}: {', '.join(faults)}: {counts.total()} runs, {time.monotonic() - began:.0f} s", flush=True)
+        total.disasters += 1
+        total.faults.update(set(faults))
+        total.verdicts += counts
+        if report:
+            total.failed_seeds.append(seed)
+            print(report, flush=True)
+    print_total(total)
+    return 1 if total.failed_seeds else 0
+
+
+def print_total(total):
+    print(f"\n{total.disasters} disasters, with these faults:")
+    for fault, count in total.faults.most_common():
+        print(f"{count:6} {fault}")
+    print(f"\n{'':28}  runs  " + "  ".join(VERDICTS))
+    kinds = sorted({kind for kind, _verdict in total.verdicts})
+    for label, summed in (*((kind, [kind]) for kind in kinds), ("all", kinds)):
+        counts = [sum(total.verdicts[kind, verdict] for kind in summed) for verdict in VERDICTS]
+        cells = (f"{count:{len(verdict)}}" for count, verdict in zip(counts, VERDICTS, strict=True))
+        print(f"{label:28}{sum(counts):6}  " + "  ".join(cells))
+    for seed in total.failed_seeds:
+        print(f'failed: make disasters SEED={seed} ARGS="--runs 1"')
+
+
+def add_arguments(parser):
+    parser.add_argument("--seed", type=int, default=SystemRandom().randrange(10**6), help="that of the first disaster")
+    parser.add_argument("--minutes", type=float, default=5.0)
+    parser.add_argument("--runs", type=int, help="the maximum number of disasters")
+    parser.add_argument("--release", help="the etcd version; the newest by default")
+    parser.set_defaults(act=search)

@@ -1,0 +1,261 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster of three hosts with a controller and a bucket, and everything that a disaster can do to them."""
+
+from __future__ import annotations
+
+import contextlib
+import shutil
+
+from etcd_testbed import Cluster, releases, waiting
+from etcd_testbed.gateway import GatewayError
+
+from . import entry_points
+from .clock import Clock
+from .contents import MARK, Database, writes_in, writes_in_wal
+from .files import DATABASE, find_files, is_saved
+from .host import Host
+from .ledger import Ledger
+from .plan import HOSTS
+
+_MEMBERS = ("n1", "n2", "n3")
+
+
+class Site:
+    """A context manager whose public methods are the events of a disaster.
+
+    `state` has the writes in the running cluster, and `cluster_ids` are its IDs, the oldest first. `damaged` has the
+    files that were damaged, as they were before. A method that takes a `fraction` selects its victim with it.
+    """
+
+    def __init__(self, disaster, folder, version=None):
+        self.folder = folder
+        self.bucket = folder / "download" / "bucket"
+        self.backup_dir = folder / "controller" / "backups" / "orders"
+        self.backup_dir.mkdir(parents=True)
+        self.clock = Clock()
+        self.ledger = Ledger()
+        self.state = frozenset()
+        self.cluster_ids = []
+        self.cluster_id_of = {}
+        self.damaged = {}
+        self.job_errors = []
+        self._shares_prefix = disaster.shares_prefix
+        self._cluster = Cluster(3, version=version, names=_MEMBERS, partitionable="partition" in disaster.faults)
+        self.binary = releases.find(self._cluster.version).etcd
+
+    def __enter__(self):
+        self._cluster.__enter__()
+        members = self._cluster.members
+        self.hosts = {name: self._new_host(name, member, name) for name, member in zip(HOSTS, members, strict=True)}
+        self._identify()
+        return self
+
+    def __exit__(self, *_exception):
+        self._cluster.close()
+
+    @property
+    def has_quorum(self):
+        return len(self._serving) > 1
+
+    @property
+    def has_former_member(self):
+        return any(host.is_configured or host.member.data_dir.exists() for host in self.hosts.values())
+
+    @property
+    def _serving(self):
+        return [host.member for host in self.hosts.values() if host.member.is_running and not host.is_cut_off]
+
+    def keys(self):
+        """Returns all keys of the running cluster."""
+        found = {}
+
+        def attempt():
+            try:
+                found.update(self._serving[0].gateway.range("/", prefix=True, timeout=1)[1])
+            except (OSError, GatewayError) as problem:
+                return repr(problem)
+            return None
+
+        waiting.until("the keys", attempt)
+        return {key: value for key, (value, _revision) in found.items()}
+
+    def resumed_data(self):
+        """Returns the keys that the cluster would have after a start of all members, or None without a majority."""
+        files = [file for file in find_files(self) if file.kind == DATABASE]
+        logs = {name: host.member.data_dir / "member" / "wal" for name, host in self.hosts.items()}
+        intact = [file for file in files if any(logs[file.place].glob("*.wal"))]
+        majority = [file for file in intact if sum(file.cluster_id == other.cluster_id for other in intact) > 1]
+        writes = max((file.writes | writes_in_wal(logs[file.place]) for file in majority), key=max, default=None)
+        marks = dict.fromkeys(map(MARK.format, writes or ()), "")
+        return writes and Database({**marks, **self.ledger.values_after(writes)}, frozenset())
+
+    def clear_inspections(self):
+        for host in self.hosts.values():
+            host.inspections.clear()
+
+    def write(self, count):
+        for _write in range(count):
+            self.state |= {self.ledger.write(self._serving, self.cluster_ids[-1], self.state)}
+
+    def delete_keys(self):
+        self.state |= {self.ledger.write(self._serving, self.cluster_ids[-1], self.state, deletes=True)}
+
+    def back_up(self, host):
+        self._run_job(self.hosts[host], "backup", self._serving)
+
+    def archive(self, host):
+        self._run_job(self.hosts[host], "archive", self._serving)
+
+    def back_up_to_controller(self):
+        self.clear_inspections()
+        with self.clock.applied([self.backup_dir]):
+            entry_points.back_up(self)
+
+    def set_clock(self, host, error):
+        self.hosts[host].clock_error = error
+
+    def cut_off(self, host):
+        """Isolates a host, which can still upload. As a leader, its member logs a write that is never committed."""
+        member = self.hosts[host].member
+        self.hosts[host].is_cut_off = True
+        member.cut_off()
+        with contextlib.suppress(OSError, GatewayError):
+            member.gateway.put("unacknowledged", "", timeout=0.1)
+
+    def stop(self, host):
+        self.hosts[host].member.kill()
+
+    def bring_back(self, host):
+        if self.hosts[host].is_cut_off:
+            self.hosts[host].is_cut_off = False
+            self._cluster.heal()
+        self.start()
+
+    def start(self):
+        """Starts the stopped members, and reads which cluster they are, and which writes it has."""
+        for host in self.hosts.values():
+            host.configure()
+            if not host.member.is_running:
+                host.member.restart(wait=False)
+        self._cluster.wait_healthy()
+        self._identify()
+
+    def copy_disks(self):
+        for host in self.hosts.values():
+            host.member.copy_data()
+            shutil.rmtree(host.root.with_suffix(".copy"), ignore_errors=True)
+            shutil.copytree(host.root, host.root.with_suffix(".copy"))
+
+    def revert(self, hosts, with_jobs):
+        """Restarts the cluster after these hosts, or only their members' data, have returned to the last copy."""
+        self._wait_replicated()
+        self.crash()
+        for host in map(self.hosts.get, hosts):
+            host.member.roll_back()
+            if with_jobs:
+                shutil.rmtree(host.root)
+                shutil.copytree(host.root.with_suffix(".copy"), host.root)
+        before = self.state
+        self.start()
+        self.ledger.abandoned |= before - self.state
+
+    def run_neighbor(self, count):
+        """Runs another cluster, which uploads to the prefix of the first host."""
+        with Cluster(1, version=self._cluster.version) as cluster:
+            (member,) = cluster.members
+            host = self._new_host(f"neighbor{len(self.ledger.writes)}", member, HOSTS[0])
+            status = member.status()
+            self.cluster_id_of[status["member_id"]] = status["cluster_id"]
+            state = frozenset()
+            for job in ("backup", "archive"):
+                for _write in range(count):
+                    state |= {self.ledger.write([member], status["cluster_id"], state)}
+                self._run_job(host, job, [member])
+
+    def crash(self):
+        """Kills every member that is not cut off."""
+        for member in self._serving:
+            member.kill()
+
+    def lose_data(self, host):
+        self.hosts[host].member.kill()
+        self.hosts[host].member.wipe()
+
+    def lose_host(self, host):
+        self.lose_data(host)
+        self.hosts[host].reinstall()
+
+    def lose_file(self, fraction):
+        for file in self._pick(fraction, self._saved_files()):
+            file.path.unlink()
+
+    def damage_file(self, fraction, how):
+        for file in self._pick(fraction, self._saved_files()):
+            data = file.path.read_bytes()
+            middle = len(data) // 2
+            flipped = data[:middle] + bytes(byte ^ 0xFF for byte in data[middle:][:64]) + data[middle + 64 :]
+            file.path.write_bytes({"emptied": b"", "flipped": flipped}.get(how, data[:middle]))
+            path = file.path.rename(f"{file.path}.c0ffee00.partial") if how == "unfinished" else file.path
+            self.damaged[path] = file
+
+    def expire_files(self, fraction):
+        """Deletes the oldest uploads, as the lifecycle rule of a bucket does."""
+        uploads = sorted(filter(is_saved, self.bucket.rglob("*")), key=lambda path: path.stat().st_mtime)
+        for path in uploads[: int(fraction * len(uploads) * 0.6)]:
+            path.unlink()
+
+    def damage_database(self, fraction):
+        for member in self._pick(fraction, self._members_with_data()):
+            member.kill()
+            path = member.data_dir / "member" / "snap" / "db"
+            path.write_bytes(b"\xff" * path.stat().st_size)
+
+    def lose_wal(self, fraction):
+        for member in self._pick(fraction, self._members_with_data()):
+            member.kill()
+            for segment in member.data_dir.glob("member/wal/*"):
+                segment.unlink()
+
+    def revert_disk(self, fraction):
+        for member in self._pick(fraction, [host.member for host in self.hosts.values()]):
+            member.kill()
+            member.roll_back()
+
+    def _new_host(self, name, member, prefix):
+        return Host(member, self.folder / "hosts" / name, self.bucket / ("" if self._shares_prefix else prefix))
+
+    def _identify(self):
+        self.state = writes_in(" ".join(self.keys()).encode())
+        for member in self._cluster.members:
+            status = member.status()
+            self.cluster_id_of[status["member_id"]] = status["cluster_id"]
+        if status["cluster_id"] not in self.cluster_ids[-1:]:
+            self.cluster_ids.append(status["cluster_id"])
+
+    def _wait_replicated(self):
+        def behind():
+            return None if len({member.status()["applied"] for member in self._serving}) == 1 else "a member"
+
+        waiting.until("the members to have the same entries", behind)
+
+    def _run_job(self, host, job, members):
+        with self.clock.applied([host.root], host.clock_error):
+            errors = host.run_job(job, [member.client_url for member in members])
+        # The bucket has a clock of its own.
+        with self.clock.applied([self.bucket]):
+            self.job_errors += errors.splitlines()
+
+    def _saved_files(self):
+        """Returns the intact backups and increments, of which the latest matter most, and so come several times."""
+        files = [file for file in find_files(self) if file.is_intact and is_saved(file.path)]
+        files.sort(key=lambda file: (max(file.writes), file.place, file.kind))
+        return files + 3 * files[-len(files) // 3 :]
+
+    def _members_with_data(self):
+        return [host.member for host in self.hosts.values() if host.member.data_dir.exists()]
+
+    @staticmethod
+    def _pick(fraction, choices):
+        return choices[int(fraction * len(choices)) :][:1]

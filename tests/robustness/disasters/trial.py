@@ -1,0 +1,208 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Plays one disaster, runs each entry point on what is left, follows the refusals, and judges the results."""
+
+from __future__ import annotations
+
+import shutil
+from collections import Counter
+from random import Random
+
+from . import entry_points, operator
+from .entry_points import Request
+from .files import BACKUP, CONTROLLER, DATABASE, DOWNLOAD, INCREMENT, WAL, find_files
+from .ledger import KEYS
+from .oracle import Oracle
+from .plan import HOSTS
+from .play import CLUSTER_NAME
+
+COMPLETE = "complete"
+CONTINUED = "after a fork"
+FOLLOWED = "refused and followed"
+GATHERED = "files gathered"
+NOTHING_LEFT = "nothing left"
+FALSE_REFUSAL = "false refusals"
+WRONG = "wrong results"
+VERDICTS = (COMPLETE, CONTINUED, FOLLOWED, GATHERED, NOTHING_LEFT, FALSE_REFUSAL, WRONG)
+# These ask for a consent that every such run needs.
+_CONFIRMATIONS = ("advice", "recovery_unconfirmed", "would_replace_data", "already_restored")
+_MAX_RUNS = 8
+
+
+class Violation(Exception):
+    pass
+
+
+class Trial:
+    """`counts` has the verdicts by kind of run, and `violations` describes each false refusal and wrong result."""
+
+    def __init__(self, disaster, site):
+        self.disaster = disaster
+        self.site = site
+        self.counts = Counter()
+        self.violations = []
+        self._random = Random(disaster.seed)
+        self._outcomes = {}
+        self._files = []
+        self._trace = []
+
+    def play(self):
+        for event in self.disaster.events:
+            self.site.clock.advance(event.pause)
+            getattr(self if event.action == "restore" else self.site, event.action)(*event.arguments)
+        self._look()
+        for kind, request in self._requests():
+            self._judge(kind, request)
+
+    def restore(self, how, fraction):
+        """Replaces the cluster in the course of its life. The writes that this run sees and leaves are given up."""
+        site = self.site
+        variables = {"forget": CLUSTER_NAME, "restore_again": f"after-{len(site.ledger.writes)}"}
+        if how == "rollback":
+            backups = self._backups(find_files(site))
+            source = operator.path_of(backups[int(fraction * len(backups))])
+            request = Request.of("restore", **variables, restore_from=source, accept="later_writes_exist")
+        else:
+            site.crash()
+            for host in self._random.sample(HOSTS, 3 if how == "total loss" else 2):
+                (site.lose_host if fraction < 0.5 else site.lose_data)(host)
+            from_bucket = Request.of("restore", **variables, restore_from=str(site.bucket), restore_until="end")
+            request = from_bucket if how == "total loss" else Request.of("recover")
+        self._look()
+        self._trace = []
+        request, _data = self._follow(request)
+        if request is None:
+            raise Violation("\n".join([f"the {how} is impossible", *self._trace]))
+        seen = Oracle(site, self._files, request).files
+        with site.clock.applied([site.backup_dir, *(host.root for host in site.hosts.values())]):
+            outcome = entry_points.run(site, request, installs=True)
+        if not outcome.data:
+            raise Violation(f"{request} has failed: {outcome.message}")
+        site.start()
+        site.ledger.given_up |= {number for file in seen for number in file.writes}
+        site.ledger.given_up -= site.state
+
+    def _look(self):
+        self.site.clear_inspections()
+        self._files = find_files(self.site)
+        self._outcomes = {}
+
+    def _backups(self, files):
+        own = [file for file in files if file.kind == BACKUP and file.cluster_id in self.site.cluster_ids]
+        return sorted((file for file in own if file.is_intact), key=lambda file: (max(file.writes), file.place))
+
+    def _requests(self):
+        """Yields each kind of run that the disaster leaves possible, with its request."""
+        site = self.site
+        backups = self._backups(self._files)
+        forget = {"forget": CLUSTER_NAME} if site.has_former_member else {}
+        # Nothing shows that the files in a bucket are all of the wrong cluster.
+        if any(file.place == DOWNLOAD and file.cluster_id in site.cluster_ids for file in self._files):
+            latest = {"restore_from": str(site.bucket), "restore_until": "end"}
+            yield "drill", Request.of("drill", **latest)
+            yield "restore, directory", Request.of("restore", **latest, **forget)
+        for kind, places in (("controller", (CONTROLLER, DOWNLOAD)), ("host", HOSTS)):
+            for file in self._choose([file for file in backups if file.place in places]):
+                named = {"restore_from": operator.path_of(file), **forget}
+                yield f"restore, on {kind}", Request.of("restore", **named)
+                yield f"restore, on {kind}, end", Request.of("restore", **named, restore_until="end")
+        if self.disaster.is_accident:
+            current = [file for file in backups if file.cluster_id == site.cluster_ids[-1] and file.writes < site.state]
+            for file in self._choose(current):
+                variables = {"restore_from": operator.path_of(file), "restore_keys": f"{KEYS}*"}
+                yield "restore_keys", Request.of("restore_keys", **variables)
+            return
+        yield "recover", Request.of("recover")
+        yield "status", Request.of("status")
+        with_data = sorted({file.place for file in self._files if file.kind in (DATABASE, WAL)})
+        for host in self._choose([host for host in with_data if not site.hosts[host].member.is_running]):
+            yield "etcd_data_dir_snapshot", Request.of("etcd_data_dir_snapshot", host=host)
+
+    def _choose(self, choices):
+        """Returns one of the choices in a list, if there are any. Half of the time, that is the last."""
+        return choices and [choices[-1] if self._random.random() < 0.5 else self._random.choice(choices)]
+
+    def _judge(self, kind, request):
+        self._trace = []
+        try:
+            verdict = self._key_verdict(request) if kind == "restore_keys" else self._verdict(request)
+        except Violation as violation:
+            verdict = WRONG
+            self._trace.insert(0, str(violation))
+        self.counts[kind, verdict] += 1
+        if verdict in (FALSE_REFUSAL, WRONG):
+            self.violations.append("\n  ".join([f"{kind}: {verdict}", *self._trace]))
+
+    def _verdict(self, request):
+        oracle = Oracle(self.site, self._files, request)
+        _last, data = self._follow(request)
+        refusals = [code for code in self._codes if code not in _CONFIRMATIONS]
+        writes = data.writes if data else frozenset()
+        if left := oracle.left_behind(writes):
+            raise Violation(f"the printed commands leave the writes {sorted(left)} behind")
+        if oracle.left_behind(writes, gathers=True):
+            _last, data = self._follow(self._gather(oracle.files))
+            if left := oracle.left_behind(data.writes if data else frozenset(), gathers=True):
+                raise Violation(f"the gathered files leave the writes {sorted(left)} behind")
+            return GATHERED
+        if not data:
+            return NOTHING_LEFT
+        if refusals and not self.disaster.faults and request.entry_point != "status" and oracle.can_be_complete():
+            return FALSE_REFUSAL
+        if refusals:
+            return FOLLOWED
+        return CONTINUED if oracle.forked else COMPLETE
+
+    def _key_verdict(self, request):
+        ledger = self.site.ledger
+        expected = ledger.values_after(ledger.writes[max(self.site.state)].before)
+        named = next(file for file in self._files if operator.path_of(file) == request.get("restore_from"))
+        _last, data = self._follow(request)
+        restored = data and {key: value for key, value in data.keys.items() if key.startswith(KEYS)}
+        if restored != expected:
+            raise Violation(f"the keys are {restored}, and were {expected}")
+        if not self._codes:
+            return COMPLETE
+        is_needless = not self.disaster.faults and ledger.values_after(named.writes) == expected
+        return FALSE_REFUSAL if is_needless else FOLLOWED
+
+    def _gather(self, files):
+        """Copies the backups and increments of all places to one directory, and returns the request to restore it."""
+        directory = self.site.folder / "gathered" / "files"
+        shutil.rmtree(directory, ignore_errors=True)
+        for file in (file for file in files if file.kind in (BACKUP, INCREMENT)):
+            (directory / file.place).mkdir(parents=True, exist_ok=True)
+            shutil.copy2(file.path, directory / file.place)
+        self._outcomes = {key: outcome for key, outcome in self._outcomes.items() if str(directory) not in str(key)}
+        return Request.of("restore", restore_from=str(directory), restore_until="end", forget=CLUSTER_NAME)
+
+    def _follow(self, request):
+        """Runs a request and then the printed commands. Returns the first that succeeds and its data, or two None."""
+        self._codes = []
+        tried, untried = [], [request]
+        while untried and len(tried) < _MAX_RUNS:
+            request = min(untried, key=operator.loss_of)
+            tried.append(request)
+            outcome = self._run(request)
+            if outcome.data:
+                return request, outcome.data
+            self._codes.append(outcome.code)
+            untried = [*operator.next_requests(self.site, self._files, request, outcome), *untried]
+            untried = [other for other in untried if other not in tried]
+        return None, None
+
+    def _run(self, request):
+        """Runs a request, unless its outcome is known. Raises Violation if it loses a write without consent."""
+        if request not in self._outcomes:
+            self._outcomes[request] = entry_points.run(self.site, request)
+        outcome = self._outcomes[request]
+        data = outcome.data
+        self._trace.append(f"$ {request}\n    " + (str(sorted(data.writes)) if data else outcome.message))
+        if data and request.entry_point != "restore_keys":
+            oracle = Oracle(self.site, self._files, request)
+            if not oracle.is_real_state(data):
+                raise Violation("the cluster never had this state")
+            if lacking := oracle.lacking(data):
+                raise Violation(f"the result lacks the writes {sorted(lacking)}")
+        return outcome
