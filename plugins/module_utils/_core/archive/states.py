@@ -27,6 +27,8 @@ def furthest_states(history: History, is_on_host: bool = False, damaged: t.Conta
     furthest = sorted(increments, key=lambda state: state.raft_index)[-1:]
     furthest += sorted(backups, key=lambda state: state.raft_index)[-1:]
     furthest += sorted(backups, key=lambda state: (state.revision, state.raft_index))[-1:]
+    # After a fork, the furthest may all be of the abandoned history.
+    furthest += sorted(states, key=lambda state: (state.term, state.raft_index))[-1:]
     intact = [series._replace(backup="") if series.backup in damaged else series for series in history.series]
     history = history._replace(series=intact)
     periods = periods_of(history)
@@ -35,10 +37,11 @@ def furthest_states(history: History, is_on_host: bool = False, damaged: t.Conta
     period = periods[-1]
     backup = max((series for series in history.continued() if series.backup), key=lambda series: series.raft_index)
     last_index = max(period.last_index, backup.raft_index)
+    terms = [(state.raft_index, state.term) for state in states if state.term and state.raft_index <= last_index]
     restorable = history_state(history)._replace(
         path=backup.backup,
         raft_index=last_index,
-        term=max(state.term for state in states if state.raft_index <= last_index),
+        term=max(terms, default=(0, 0))[1],
         revision=period.revision,
         time=period.ends_at,
         restore_from=backup.backup if is_on_host else Location(_directory_of(history), history.label).text,

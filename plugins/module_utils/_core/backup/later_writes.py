@@ -62,6 +62,13 @@ class KnownState(t.NamedTuple):
     def is_replaced_by(self, other: KnownState) -> bool:
         return any(name in other.origin.replaces for name in (self.cluster_id, *self.member_ids))
 
+    def is_abandoned_by(self, other: KnownState) -> bool:
+        """Returns whether the cluster went back before this state, as to a VM snapshot, and on to the other.
+
+        In one history, a later term has only higher indexes. The term 1 is that of a restore, which 3.4 never updates.
+        """
+        return self.is_same_cluster(other) and other.term > self.term > 1 and 0 < other.raft_index <= self.raft_index
+
 
 def later_states(
     result: KnownState, known: t.Sequence[KnownState], settled: t.Iterable[KnownState] = (), name: str = ""
@@ -108,6 +115,8 @@ def _contains(cover: KnownState, state: KnownState) -> bool:
         if state.kind == WAL:
             return (state.term, state.raft_index) <= (cover.term, cover.raft_index)
         return 0 < state.term <= cover.term and state.raft_index <= cover.raft_index
+    if cover.is_abandoned_by(state):
+        return False
     if 0 < state.raft_index <= cover.raft_index or (state.kind == WAL and 0 < state.term < cover.term):
         return True
     if not state.raft_index:
@@ -118,20 +127,22 @@ def _contains(cover: KnownState, state: KnownState) -> bool:
     return has_same_keys and not state.auth_revision > cover.auth_revision > 0
 
 
-def latest_source(later: t.Sequence[KnownState], known: t.Iterable[KnownState]) -> dict[str, str]:
+def latest_source(later: t.Sequence[KnownState], known: t.Sequence[KnownState]) -> dict[str, str]:
     """Returns the variables with which `restore` reaches the latest of the later states that any file leads to.
 
     The result is empty if none does. If damaged files show still later writes, the target is a Raft index.
     """
+    sources = [state for state in known if state.restore_from and not any(map(state.is_abandoned_by, known))]
     for latest in later:
-        of_cluster = [state for state in known if state.restore_from and state.is_same_cluster(latest)]
+        of_cluster = [state for state in sources if state.is_same_cluster(latest)]
         best = max(of_cluster, key=lambda state: (state.raft_index, state.revision, not state.host), default=None)
         logs = [state for state in later if state.kind == WAL and state.is_same_cluster(latest)]
         if not (best and (logs or _contains(best, latest))):
             continue
         last_index = max(state.raft_index for state in (best, *logs))
         reached = best._replace(raft_index=last_index, revision=0) if logs else best
-        is_complete = not later_states(reached, later)
+        # An index would not say which side of a fork is meant.
+        is_complete = all(state.is_abandoned_by(reached) for state in later_states(reached, later))
         return {"restore_from": best.restore_from, "restore_until": END if is_complete else str(last_index)}
     return {}
 

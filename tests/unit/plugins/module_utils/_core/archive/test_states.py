@@ -54,6 +54,17 @@ def test_damaged_backup_shows_its_state_but_leads_nowhere():
     assert furthest(TUESDAY, damaged={"tuesday"}) == [(BACKUP, 20, "")]
 
 
+def test_both_sides_of_a_fork_are_shown_with_their_terms():
+    abandoned = TUESDAY._replace(file_name=TUESDAY.file_name._replace(term=2))
+    continued = abandoned._replace(
+        backup="wednesday", raft_index=15, last_index=15, file_name=TUESDAY.file_name._replace(term=3)
+    )
+
+    states = furthest_states(History("c1", [abandoned, continued]))
+
+    assert {(state.raft_index, state.term) for state in states} == {(20, 2), (15, 3)}
+
+
 def test_on_a_host_the_backup_is_named():
     assert furthest(MONDAY, is_on_host=True)[0] == (BACKUP, 9, "monday")
 

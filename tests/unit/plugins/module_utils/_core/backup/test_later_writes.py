@@ -47,6 +47,8 @@ LATER = {
     "backup with an unknown revision": state(BACKUP, 101),
     "backup of another history with a higher revision": state(BACKUP, 90, revision=51),
     "backup of another history with a higher index": state(BACKUP, 101, revision=49),
+    "backup of a later term with a lower index": state(BACKUP, 90, term=4, revision=40),
+    "increment of a later term with the same index": state(INCREMENT, 100, term=4),
     "increment, whose last entry is a write": state(INCREMENT, 101, revision=50),
     "WAL of the same term": state(WAL, 101, term=3),
     "WAL of an unknown term": state(WAL, 101),
@@ -106,6 +108,10 @@ def test_cluster_that_was_restored_again_with_the_same_id_does_not_replace_itsel
     assert later_states(RESULT, [again]) == [again]
 
 
+def test_term_of_a_restore_shows_no_fork():
+    assert later_states(RESULT._replace(term=1), [state(INCREMENT, 90, term=2)]) == []
+
+
 def test_predecessor_does_not_count():
     assert later_states(restored("c2", "c1"), [state(BACKUP, 900, revision=800)]) == []
 
@@ -149,6 +155,11 @@ SOURCES = {
     "a damaged file is later still": ([DOWNLOAD, state(INCREMENT, 130)], ("/download@c1", "120")),
     "a WAL, and a damaged file": ([DOWNLOAD, state(WAL, 125), state(INCREMENT, 130)], ("/download@c1", "125")),
     "only a damaged file": ([state(BACKUP, 90, restore_from="monday.db"), state(INCREMENT, 130)], None),
+    "the continued side of a fork": (
+        [DOWNLOAD._replace(term=3), ON_HOST._replace(raft_index=110, term=4, revision=60)],
+        ("/backups/tuesday.db", "end"),
+    ),
+    "only the abandoned side of a fork": ([DOWNLOAD._replace(term=3), state(INCREMENT, 110, term=4)], None),
     "only a WAL": ([state(WAL, 130)], None),
 }
 
