@@ -161,7 +161,8 @@ def _search_directory(step: Step, location: Location) -> Selected:
             return bucket.select(until, run.operation.copies_keys, replay.stops_at_target(run))
         except Refused as refused:
             listing = step.show(restore_source.directory_text(run, bucket.clusters, location))
-            raise End({"failed": True, **refusal_result(refused.refusal), **listing}) from None
+            refusal = restore_source.with_other_backups(run, refused.refusal)
+            raise End({"failed": True, **refusal_result(refusal), **listing}) from None
         finally:
             for warning in bucket.warnings:
                 step.warn(warning)

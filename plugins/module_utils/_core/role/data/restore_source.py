@@ -26,6 +26,7 @@ from ..run.state import Run
 CONTROLLER = "controller"
 _HEAD = ("Time (UTC)", "Revision", "Keys", "Location", "etcd_cluster_restore_from")
 _MAX_ROWS = 30
+_WITHOUT_BACKUP = (codes.SNAPSHOT_MISSING, codes.SNAPSHOT_DAMAGED, codes.NOT_A_SNAPSHOT)
 _CHOOSE = (
     "Choose the latest one from before the loss, and use {}. A newer one may already lack the data. With --check, the "
     "plan lists the deletions since that backup."
@@ -200,6 +201,18 @@ def no_target_refusal(location: Location) -> Refusal:
             terms.setting("until", "TIME"),
         ),
     )
+
+
+def with_other_backups(run: Run, refusal: Refusal) -> Refusal:
+    """Adds the backups on the hosts and the controller to the advice for a directory that has no usable one."""
+    if run.options["restore_until"] != END or refusal.code not in _WITHOUT_BACKUP:
+        return refusal
+    step = advise(
+        "If a host or the controller has a backup, use {}. A run without {} lists them.",
+        terms.setting("src", "FILE"),
+        terms.option("src"),
+    )
+    return refusal._replace(next_step=in_order(refusal.next_step, step))
 
 
 def needs_file_refusal(location: Location) -> Refusal:

@@ -82,6 +82,16 @@ def test_a_revision_needs_one_file(bucket):
     assert (step.outcome, step.shown) == ("invalid_variable", [])
 
 
+@pytest.mark.parametrize(("until", "advises_file"), [("end", True), ("5", False)])
+def test_directory_without_a_backup_points_to_the_other_backups(bucket, until, advises_file):
+    for backup in bucket.root.rglob("*.db"):
+        backup.unlink()
+
+    _run, step = verify(bucket.root, restore_until=until)
+
+    assert (step.outcome, "restore_from=FILE" in step_of(step.result)) == ("snapshot_missing", advises_file)
+
+
 def test_each_cluster_gets_its_own_command(bucket):
     bucket.add_backup("xyz")
     line = {"arguments": [], "omitted": ["etcd_cluster_root_password"]}
