@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import diagnosi
 
 from .actions import run_action
 from .contents import Database, read_database
-from .play import Failed, Play
+from .play import CLUSTER_NAME, Failed, Play
 
 _DRILL_OPTIONS = {"restore_from": "src", "restore_until": "until", "accept": "accept"}
 
@@ -112,6 +112,7 @@ def _install(play):
         play.once("backup.take")
     for host in play.site.hosts.values():
         host.member.data_dir.mkdir(exist_ok=True)
+        host.configure()
     play.everywhere("restore.stage", "staged_data")
     play.everywhere("restore.record_revision")
     play.site.crash()
@@ -166,11 +167,33 @@ def _save_data_dir(play, variables):
         "dest": str(output),
         "program": str(play.site.binary),
         "database_only": "recover_database_only" in variables,
-        "accept": list(filter(None, variables.get("accept", "").split(","))),
+        "accept": _accepted(variables),
     }
     _task(play, "etcd_data_dir_snapshot", arguments, variables["host"])
     return Outcome(read_database(output))
 
 
+def _restore_data_dir(play, variables):
+    arguments = {
+        "snapshot": variables["restore_from"],
+        "data_dir": str(play.temporary / "data"),
+        "name": "n1",
+        "initial_cluster": {"n1": [play.site.hosts["h1"].member.peer_url]},
+        "initial_cluster_token": CLUSTER_NAME,
+        "accept": _accepted(variables),
+    }
+    _task(play, "etcd_snapshot_restore", arguments)
+    return Outcome(read_database(play.temporary / "data" / "member" / "snap" / "db"))
+
+
+def _accepted(variables):
+    return variables["accept"].split(",") if "accept" in variables else []
+
+
 _PLAYBOOKS = {"restore": _restore, "recover": _recover, "status": _status, "restore_keys": _restore_keys}
-_TASKS = {"drill": _drill, "etcd_data_dir_snapshot": _save_data_dir, "start": _start}
+_TASKS = {
+    "drill": _drill,
+    "etcd_data_dir_snapshot": _save_data_dir,
+    "etcd_snapshot_restore": _restore_data_dir,
+    "start": _start,
+}

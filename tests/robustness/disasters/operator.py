@@ -33,22 +33,25 @@ def loss_of(request):
 
 def next_requests(site, files, refused, outcome):
     """Yields a request for each remedy that needs no more than the printed commands."""
+    # `status` passes on the remedies of a recovery that would be refused.
+    repeated = Request.of("recover") if refused.entry_point == "status" else refused
     for remedy in outcome.remedies:
-        requests = [_as_worded(refused, remedy.text, outcome.output)]
+        request = _as_worded(repeated, remedy.text, outcome.output)
         for command in remedy.commands:
             variables = dict(command.variables)
             if command.action == RERUN:
-                requests[-1] = Request.of(requests[-1].entry_point, **{**dict(requests[-1].variables), **variables})
+                request = request or repeated
+                request = Request.of(request.entry_point, **{**dict(request.variables), **variables})
             elif command.action in ("restore", "recover", "restore_keys"):
-                requests.append(Request.of(command.action, **variables))
+                request = Request.of(command.action, **variables)
             elif command.action in _STARTS:
-                requests.append(Request.of("start"))
-        for request in requests:
+                request = Request.of("start")
+        if request:
             yield from _filled_in(site, files, request, outcome)
 
 
 def _as_worded(refused, text, output):
-    """Returns the refused request with the changes that a remedy describes in words, or shows above."""
+    """Returns the refused request with the changes that a remedy describes in words or shows above, or None."""
     variables = dict(refused.variables)
     if "command above" in text:
         arguments = shlex.split(re.findall(r"ansible-playbook .*", output)[-1])
@@ -58,6 +61,8 @@ def _as_worded(refused, text, output):
         variables["restore_again"] = "again"
     elif "unset etcd_cluster_restore_until" in text:
         variables.pop("restore_until", None)
+    else:
+        return None
     return Request.of(refused.entry_point, **variables)
 
 

@@ -26,11 +26,11 @@ class Oracle:
         counted = self.files
         if label:
             counted = [file for file in counted if f"{file.cluster_id:x}" == label.partition("-")[0]]
-        shown = _union(self._without_forgotten(site, counted)) - self._ledger.given_up
+        shown = _union(counted) - self._ledger.given_up
         # No state has both sides of a fork. The side that the cluster has continued counts, if a file shows it.
-        continued = _union(counted) - self._ledger.abandoned
-        self.forked = {number for number in shown & self._ledger.abandoned if max(continued, default=0) > number}
-        self.needed = shown - self.forked
+        last_continued = max(shown - self._ledger.abandoned, default=0)
+        self.forked = {number for number in shown & self._ledger.abandoned if number < last_continued}
+        self.needed = (_union(self._without_forgotten(site, counted)) & shown) - self.forked
 
     def _without_forgotten(self, site, files):
         """Leaves out the files whose writes are all in a member's data that `forget` gives up."""
@@ -45,7 +45,7 @@ class Oracle:
         return [
             file
             for file in files
-            if not file.writes <= _union(member for member in members if member.cluster_id == file.cluster_id)
+            if file.writes - self.forked - _union(member for member in members if member.cluster_id == file.cluster_id)
         ]
 
     def lacking(self, data):

@@ -136,7 +136,6 @@ class Site:
     def start(self):
         """Starts the stopped members, and reads which cluster they are, and which writes it has."""
         for host in self.hosts.values():
-            host.configure()
             if not host.member.is_running:
                 host.member.restart(wait=False)
         self._cluster.wait_healthy()

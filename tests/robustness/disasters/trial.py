@@ -107,6 +107,8 @@ class Trial:
                 named = {"restore_from": operator.path_of(file), **forget}
                 yield f"restore, on {kind}", Request.of("restore", **named)
                 yield f"restore, on {kind}, end", Request.of("restore", **named, restore_until="end")
+        for file in self._choose([file for file in backups if file.place == DOWNLOAD]):
+            yield "etcd_snapshot_restore", Request.of("etcd_snapshot_restore", restore_from=str(file.path))
         if self.disaster.is_accident:
             current = [file for file in backups if file.cluster_id == site.cluster_ids[-1] and file.writes < site.state]
             for file in self._choose(current):
