@@ -65,9 +65,10 @@ class KnownState(t.NamedTuple):
     def is_abandoned_by(self, other: KnownState) -> bool:
         """Returns whether the cluster went back before this state, as to a VM snapshot, and on to the other.
 
-        In one history, a later term has only higher indexes. The term 1 is that of a restore, which 3.4 never updates.
+        In one history, a later term is never behind. The term 1 is that of a restore, which 3.4 never updates.
         """
-        return self.is_same_cluster(other) and other.term > self.term > 1 and 0 < other.raft_index <= self.raft_index
+        is_behind = 0 < other.raft_index <= self.raft_index or 0 < other.revision < self.revision
+        return is_behind and other.term > self.term > 1 and self.is_same_cluster(other)
 
 
 def later_states(

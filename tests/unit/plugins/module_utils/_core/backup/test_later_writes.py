@@ -159,6 +159,10 @@ SOURCES = {
         [DOWNLOAD._replace(term=3), ON_HOST._replace(raft_index=110, term=4, revision=60)],
         ("/backups/tuesday.db", "end"),
     ),
+    "the continued side with a lower revision": (
+        [DOWNLOAD._replace(term=3), ON_HOST._replace(raft_index=130, term=4, revision=60)],
+        ("/backups/tuesday.db", "end"),
+    ),
     "only the abandoned side of a fork": ([DOWNLOAD._replace(term=3), state(INCREMENT, 110, term=4)], None),
     "only a WAL": ([state(WAL, 130)], None),
 }
