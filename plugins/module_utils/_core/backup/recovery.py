@@ -155,7 +155,7 @@ def recover(
         quorum_refusal = _check_quorum_lost(cluster, assessment)
     later_writes = _check_later_writes(assessment, hosts, known, consent)
     if later_writes and not later_writes.is_accepted(consent.accept):
-        return quorum_refusal or later_writes
+        return later_writes if _is_reverted(assessment, known) else quorum_refusal or later_writes
     if chosen.has_database_only and not (named and consent.database_only):
         # The assessment has replaced the log position of `chosen` with that of its usable data.
         as_observed = next(host for host in hosts if host.name == chosen.name)
@@ -341,6 +341,14 @@ def _check_later_writes(
     if source and consent.cluster_name:
         source["forget"] = consent.cluster_name
     return later_writes_refusal(later, source, sorted(consent.accept), playbook="restore")
+
+
+def _is_reverted(assessment: Assessment, known: t.Iterable[KnownState]) -> bool:
+    """Returns whether the logs of a majority end before a saved state, as after a return to a VM snapshot."""
+    term, index = assessment.best.position
+    # A damaged increment has no term.
+    is_behind = any(state.raft_index > index or state.term > term for state in known)
+    return is_behind and not assessment.loss.is_possible
 
 
 def _state_of(host: SurvivingData) -> KnownState:

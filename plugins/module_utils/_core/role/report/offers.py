@@ -13,15 +13,18 @@ from ...backup.point_in_time import END
 from ...backup.restore_plan import Source, check_snapshot
 from ...diagnosis.diagnose import Diagnosis, diagnose
 from ...diagnosis.manual import bring_back
+from ...diagnosis.members import STOPPED
 from ...diagnosis.observation import Observation, Result
 from ...diagnosis.offers import Objection, Offer, objection_in, offers_in
 from ...diagnosis.stored_data import wrong_directory_findings
 from ...output.report import refusal_result
 from ...records.discovery import Data
 from ...refusals import refusal as codes
-from ...refusals.advice import FOREIGN, Advice, next_step_in
+from ...refusals import terms
+from ...refusals.advice import FOREIGN, Advice, advise, next_step_in
 from ...refusals.refusal import Refusal, combine_refusals
 from ...service.jobs import ARCHIVE
+from ...state.finding import Finding
 from ..data.rebuild import usable_data
 from ..existing.ownership import check_operation
 from ..identity.identity import name_problems, variable_problems
@@ -36,6 +39,7 @@ from .repetition import repeats_run
 
 # The refusals that rule out `recover`. Its others ask for the operator's confirmation, and print the variables for it.
 _AGAINST_RECOVERY = (codes.QUORUM_ALIVE, codes.QUORUM_CAN_RETURN, codes.NO_SURVIVOR, codes.LATER_WRITES_EXIST)
+_RECOVERY = Offer("recover")
 
 
 class Planners(t.NamedTuple):
@@ -61,10 +65,27 @@ def verified_diagnosis(run: Run, observation: Observation, planners: Planners) -
         unchecked = [offer for offer in dict.fromkeys(offers) if offer not in answers]
         new_answers = {offer: objection_to(run, observation, offer, planners) for offer in unchecked}
         if not any(new_answers.values()):
-            return diagnosis
+            is_compared = _RECOVERY in answers or _RECOVERY in new_answers
+            return diagnosis if is_compared else _with_reverted_members(run, observation, diagnosis, planners)
         answers.update(new_answers)
         objections = {offer: objection for offer, objection in answers.items() if objection}
         diagnosis = diagnose(replace(observation, objections=objections))
+
+
+def _with_reverted_members(run: Run, observation: Observation, diagnosis: Diagnosis, planners: Planners) -> Diagnosis:
+    """Puts a restore before the advice to start a stopped cluster, if other files have writes that its members lack."""
+    if observation.cluster.get("has_quorum") or not any(finding.code == STOPPED for finding in diagnosis.findings):
+        return diagnosis
+    objection = _objection_to_recovery(run, observation, _RECOVERY, planners)
+    if not (objection and objection.instead):
+        return diagnosis
+    restore = terms.playbook("restore", **dict(objection.instead.variables))
+    finding = Finding(
+        objection.code,
+        f"The members would resume without writes that were saved: {objection.message}.",
+        advise("To keep them, restore the latest saved state ({}) instead of starting the members.", restore),
+    )
+    return diagnosis._replace(findings=(finding, *diagnosis.findings))
 
 
 def objection_to(run: Run, observation: Observation, offer: Offer, planners: Planners) -> Objection | None:

@@ -246,9 +246,16 @@ def test_only_writes_that_the_survivor_lacks_need_consent(known, is_refused):
     )
 
 
-def test_members_that_can_return_come_before_a_later_backup():
-    found = recover(None, [left("m1"), left("m2")], Consent(), [saved("backup", 130, 120)])
-    assert found.code == "quorum_can_return"
+@pytest.mark.parametrize(
+    ("known", "accept", "expected"),
+    [
+        pytest.param(saved("backup", 130, 120), [], "later_writes_exist", id="reverted members"),
+        pytest.param(saved("backup", 130, 120), ["later_writes_exist"], "quorum_can_return", id="accepted"),
+        pytest.param(saved("increment", 100, 0, term=0), [], "quorum_can_return", id="damaged file"),
+    ],
+)
+def test_members_are_not_started_without_a_write_that_was_saved(known, accept, expected):
+    assert recover(None, [left("m1"), left("m2")], Consent("", frozenset(accept)), [known]).code == expected
 
 
 @pytest.mark.parametrize(("members", "expected"), [(FIVE, "later_writes_exist"), (FOUR, "recover m2")])

@@ -6,6 +6,11 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import (
+    BACKUP,
+    KnownState,
+    later_writes_refusal,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failures import discarding_offer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import (
@@ -15,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers
     offers_in,
     without_refused,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import (
     PLAYBOOK,
@@ -23,7 +29,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice 
     either,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.remedy import STOP, Command
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import Planners, objection_to
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import (
+    Planners,
+    objection_to,
+    verified_diagnosis,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import Finding
 
 from tests.small_scope.advice import modules
@@ -147,6 +157,24 @@ def test_a_restore_replaces_a_recovery_only_for_lack_of_a_survivor(code, action)
     incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
     found = findings(incident, objections={RECOVER: Objection(code, "", terms.START)})[0]
     assert actions(found.next_step) == [action]
+
+
+@pytest.mark.parametrize(
+    ("stopped", "is_behind", "expected"),
+    [(("h1", "h2", "h3"), True, True), (("h1", "h2", "h3"), False, False), (("h1",), True, False)],
+)
+def test_restore_precedes_the_start_of_members_that_lack_saved_writes(stopped, is_behind, expected):
+    source = {"restore_from": "/backups/monday.db", "restore_until": "end"}
+    later = refusal_result(later_writes_refusal([KnownState(BACKUP, "monday.db", "c1")], source, [], "restore"))
+    answers = {"etcd_recovery_plan": later if is_behind else refused("quorum_can_return")}
+    planners = Planners(lambda module, _args: answers.get(module, {}), lambda _host: {"directory": {}, "states": []})
+    incident = Incident()
+    for host in stopped:
+        incident.down(host)
+
+    first = verified_diagnosis(incident.context(), incident.seen(), planners).findings[0]
+
+    assert (offers_in(first.next_step, PLAYBOOK) == [Offer("restore", tuple(source.items()))]) is expected
 
 
 def test_endpoints_that_the_inventory_lacks_are_named():
