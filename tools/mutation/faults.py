@@ -10,6 +10,7 @@ from functools import partial
 from .data_faults import DATA_FAULTS
 from .fault import Fault
 from .option_faults import OPTION_FAULTS
+from .rule_faults import RULE_FAULTS
 from .step_faults import STEP_FAULTS
 from .value_faults import VALUE_FAULTS
 
@@ -454,4 +455,5 @@ FAULTS = (
     *VALUE_FAULTS,
     *DATA_FAULTS,
     *OPTION_FAULTS,
+    *RULE_FAULTS,
 )

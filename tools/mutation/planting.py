@@ -21,6 +21,7 @@ from . import step_faults
 from .data_faults import DATA_FAULTS
 from .fault import Fault
 from .option_faults import OPTION_FAULTS
+from .rule_faults import RULE_FAULTS
 
 ROOT = Path(__file__).resolve().parents[2]
 NOT_COPIED = {ROOT / name for name in (".git", ".venv", ".ansible", ".cache", ".hypothesis", "build", "tests/output")}
@@ -96,6 +97,7 @@ OPTION_PART = Part(
     "plugins/module_utils",
     ((f"{UNIT}/_operations/cluster/test_lock.py", f"{UNIT}/_module/test_etcd_member.py"), (f"{UNIT}/_module",)),
 )
+RULE_PART = Part("The rule on later writes", "plugins", ((f"{MODULES}/test_disasters.py",),))
 
 ALL_PASSED, SOME_FAILED = 0, 1
 FAILURE_LINE = re.compile(r"(?:FAILED|ERROR) (tests/.+?::.+?)(?: - .*)?")
@@ -178,6 +180,8 @@ def part_of(fault: Fault) -> Part:
         return DATA_PART
     if fault in OPTION_FAULTS:
         return OPTION_PART
+    if fault in RULE_FAULTS:
+        return RULE_PART
     return next(part for part in PARTS if fault.file.startswith(f"{part.directory}/"))
 
 

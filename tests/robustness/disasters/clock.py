@@ -41,11 +41,8 @@ class Clock:
 
         # The archive detects a step of the clock by the monotonic time, which the test bed's threads need unchanged.
         in_archive = SimpleNamespace(time=now, monotonic=lambda: time.monotonic() + self._shift, sleep=time.sleep)
-        with (
-            mock.patch("time.time", now),
-            mock.patch("os.path.getmtime", mtime),
-            mock.patch.object(capture, "time", in_archive),
-        ):
+        archive_clock = mock.patch.object(capture, "time", in_archive)
+        with mock.patch("time.time", now), mock.patch("os.path.getmtime", mtime), archive_clock:
             yield
         for path in (path for directory in directories for path in directory.rglob("*")):
             os.utime(path, (mtime(path),) * 2)

@@ -122,12 +122,16 @@ def _install(play):
 
 def _status(play, _variables):
     play.everywhere("hosts.inspect_briefly", "observed")
-    # The result has the next steps only as text.
-    with mock.patch.object(diagnosis, "_findings_result", wraps=diagnosis._findings_result) as reported:
+    # The result has the next steps only as text. It is a failure if no member responds.
+    with _spy("status_text") as shown, _spy("_findings_result") as returned, contextlib.suppress(Failed):
         play.once("diagnosis.status")
-    _run, findings = reported.call_args.args
+    findings = (shown.call_args or returned.call_args).args[1]
     steps = [finding.next_step for finding in findings]
     return Outcome(None, "advice", advice.wording(advice.in_order(*steps), advice.PLAYBOOK), _remedies(steps))
+
+
+def _spy(name):
+    return mock.patch.object(diagnosis, name, wraps=getattr(diagnosis, name))
 
 
 def _start(play, _variables):

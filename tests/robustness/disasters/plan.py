@@ -58,6 +58,7 @@ class _Generator:
         self.seed = seed
         self.random = Random(seed)
         self.events = []
+        self.away = ""
 
     def disaster(self):
         random = self.random
@@ -99,10 +100,11 @@ class _Generator:
         host = random.choice(HOSTS)
         if fault in ("partition", "stale member"):
             self._add("cut_off" if fault == "partition" else "stop", host)
-            self._work([other for other in HOSTS if other != host])
+            self._work([peer for peer in HOSTS if peer != host])
             for _run in range(random.randint(0, 2)):
                 self._add(random.choice(("back_up", "archive")), host)
             if may_last and random.random() < 0.8:
+                self.away = host
                 return
             self._add("bring_back", host)
         elif fault in ("reverted member", "reverted cluster"):
@@ -127,7 +129,10 @@ class _Generator:
             self._add("delete_keys")
         else:
             self._add("crash")
-            for host in random.sample(HOSTS, random.choice((2, 2, 3, 3) if not faults else (1, 2, 2, 3))):
+            lost = random.sample(HOSTS, random.choice((1, 2, 2, 3) if faults else (2, 2, 3, 3)))
+            if self.away and random.random() < 0.6:
+                lost = [host for host in HOSTS if host != self.away]
+            for host in lost:
                 self._add(random.choice(("lose_host", "lose_data")), host)
         for fault in faults:
             how = (random.choice(FILE_DAMAGE),) if fault == "damaged file" else ()

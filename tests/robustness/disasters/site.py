@@ -86,7 +86,7 @@ class Site:
         files = [file for file in find_files(self) if file.kind == DATABASE]
         logs = {name: host.member.data_dir / "member" / "wal" for name, host in self.hosts.items()}
         intact = [file for file in files if any(logs[file.place].glob("*.wal"))]
-        majority = [file for file in intact if sum(file.cluster_id == other.cluster_id for other in intact) > 1]
+        majority = [file for file in intact if sum(file.cluster_id == peer.cluster_id for peer in intact) > 1]
         writes = max((file.writes | writes_in_wal(logs[file.place]) for file in majority), key=max, default=None)
         marks = dict.fromkeys(map(MARK.format, writes or ()), "")
         return writes and Database({**marks, **self.ledger.values_after(writes)}, frozenset())

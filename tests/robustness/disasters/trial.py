@@ -191,7 +191,7 @@ class Trial:
                 return request, outcome.data
             self._codes.append(outcome.code)
             untried = [*operator.next_requests(self.site, self._files, request, outcome), *untried]
-            untried = [other for other in untried if other not in tried]
+            untried = [candidate for candidate in untried if candidate not in tried]
         return None, None
 
     def _run(self, request):
