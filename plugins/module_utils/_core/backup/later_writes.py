@@ -182,7 +182,10 @@ def _repair_step(latest: KnownState, source: t.Mapping[str, str]) -> Text:
         return (
             "To keep them, save another member's data (etcd_data_dir_snapshot), and restore that snapshot to its end."
         )
-    return "That file is damaged or unfinished, or no backup leads to it. Copy the files again, from all hosts."
+    return (
+        "That file is damaged or unfinished, no backup leads to it, or the cluster has abandoned its history. "
+        "Copy the files again, from all hosts."
+    )
 
 
 def source_step(source: t.Mapping[str, str], playbook: str = "") -> Text:
