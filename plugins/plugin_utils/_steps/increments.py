@@ -9,10 +9,11 @@ Writes only temporary files.
 from __future__ import annotations
 
 from ...module_utils._core.archive.target import fork_refusal
-from ...module_utils._core.backup.later_writes import INCREMENT, latest_source, source_step
+from ...module_utils._core.backup.later_writes import DATABASE, INCREMENT, latest_source, source_step
 from ...module_utils._core.backup.point_in_time import END, Choice
 from ...module_utils._core.records.snapshots import Bundle, HostFile
-from ...module_utils._core.refusals.advice import in_order
+from ...module_utils._core.refusals import terms
+from ...module_utils._core.refusals.advice import advise, in_order
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import later_states, replay
 from .._action import Result
@@ -45,9 +46,13 @@ def choose_source(step: Step, bundle: Bundle | None) -> Choice | Refusal:
     if isinstance(choice, Refusal):
         later = later_states.lacking_states(run, later_states.end_state(run, archive, None))
         source = latest_source(later, later_states.stored_states(run))
-        if source.get("restore_until") != END or source["restore_from"] == run.options["restore_from"]:
-            return choice
-        return choice._replace(next_step=in_order(source_step(source), choice.next_step))
+        is_complete = source.get("restore_until") == END
+        if is_complete and source["restore_from"] != run.options["restore_from"]:
+            return choice._replace(next_step=in_order(source_step(source), choice.next_step))
+        if later and later[0].kind == DATABASE and not (is_complete or run.operation.copies_keys):
+            recovery = advise("To keep the later writes in {}, run {}.", later[0].label, terms.RECOVER)
+            return choice._replace(next_step=in_order(recovery, choice.next_step))
+        return choice
     later_writes.require_accepted(step, fork_refusal(archive, run.options["accept"]))
     later_writes.require_complete(step, later_states.end_state(run, archive, choice))
     return choice

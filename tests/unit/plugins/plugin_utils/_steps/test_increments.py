@@ -103,6 +103,14 @@ def test_gap_is_refused_with_the_last_reachable_entry(step_with, until, end, rea
     assert f"-e etcd_cluster_restore_until={reachable}" in step_of(step.result)
 
 
+def test_later_database_without_a_wal_is_kept_by_a_recovery(step_with):
+    run = with_state(without_data(replaying()), "h1", "database", 40, revision=30)
+
+    step = step_with(run, WITH_GAP)
+
+    assert (step.outcome, "quorum.etcd.recover" in step_of(step.result)) == ("wal_incomplete", True)
+
+
 def test_undecided_fork_is_refused_without_an_entry_to_restore(step_with):
     step = step_with(without_data(replaying()), {**WITH_GAP, "is_ambiguous": True})
 
