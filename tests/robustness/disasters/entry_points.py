@@ -10,7 +10,7 @@ import io
 from dataclasses import dataclass, field
 from unittest import mock
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice, terms
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import diagnosis
 
 from .actions import run_action
@@ -29,7 +29,10 @@ class Request:
 
     @classmethod
     def of(cls, entry_point, **variables):
-        return cls(entry_point, tuple(sorted(variables.items())))
+        return cls(entry_point, tuple(sorted((name, value) for name, value in variables.items() if value)))
+
+    def changed(self, **variables):
+        return self.of(self.entry_point, **{**dict(self.variables), **variables})
 
     def get(self, name):
         return dict(self.variables).get(name, "")
@@ -137,7 +140,9 @@ def _spy(name):
 def _start(play, _variables):
     """Returns the data with which the members would resume, if a majority can start."""
     data = play.site.resumed_data()
-    return Outcome(data) if data else Outcome(None, "no_quorum", "too few members can start")
+    return (
+        Outcome(data) if data else Outcome(None, "no_quorum", "too few members can start", _remedies([terms.RECOVER]))
+    )
 
 
 def _restore_keys(play, _variables):

@@ -11,12 +11,16 @@ import shlex
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.remedy import RERUN
 
 from .entry_points import Request
-from .files import BACKUP, CONTROLLER, DOWNLOAD
+from .files import BACKUP, CONTROLLER, DATABASE, DOWNLOAD
 from .host import BACKUP_DIR
-from .play import CLUSTER_NAME
 
 # These start the stopped members.
 _STARTS = ("deploy", "restart", "start")
+_WORDED = {
+    "set etcd_cluster_restore_again": {"restore_again": "again"},
+    "Set etcd_cluster_restore_from to a": {"restore_from": "FILE"},
+    "unset etcd_cluster_restore_until": {"restore_until": ""},
+}
 
 
 def path_of(file):
@@ -25,8 +29,13 @@ def path_of(file):
 
 
 def loss_of(request):
-    """Returns 0 for a request that loses nothing, 1 if it names an entry, and 2 if it accepts a loss."""
-    if request.get("accept") or request.get("recover_database_only"):
+    """Returns 0 for a request that loses nothing, 1 if it names an entry, and 2 if it accepts a loss.
+
+    A start comes last, because no rule checks what it loses.
+    """
+    if request.entry_point == "start":
+        return 3
+    if request.get("accept"):
         return 2
     return int(request.get("restore_until").isdigit())
 
@@ -36,50 +45,48 @@ def next_requests(site, files, refused, outcome):
     # `status` passes on the remedies of a recovery that would be refused.
     repeated = Request.of("recover") if refused.entry_point == "status" else refused
     for remedy in outcome.remedies:
-        request = _as_worded(repeated, remedy.text, outcome.output)
-        for command in remedy.commands:
-            variables = dict(command.variables)
-            if command.action == RERUN:
-                request = request or repeated
-                request = Request.of(request.entry_point, **{**dict(request.variables), **variables})
-            elif command.action in ("restore", "recover", "restore_keys"):
-                request = Request.of(command.action, **variables)
-            elif command.action in _STARTS:
-                request = Request.of("start")
-        if request:
+        for request in (*_as_worded(repeated, remedy.text, outcome.output), *_as_commanded(repeated, remedy)):
             yield from _filled_in(site, files, request, outcome)
 
 
+def _as_commanded(refused, remedy):
+    """Returns the request that a remedy's commands make, in a list, which is empty if there is none."""
+    requests = []
+    for command in remedy.commands:
+        variables = dict(command.variables)
+        if command.action == RERUN:
+            requests = [(requests or [refused])[0].changed(**variables)]
+        elif command.action in ("restore", "recover", "restore_keys"):
+            requests = [Request.of(command.action, **variables)]
+        elif command.action in _STARTS:
+            # Before it discards the data of one of two clusters, the operator must choose the other.
+            requests = [Request.of("recover" if command.discards else "start")]
+    return requests
+
+
 def _as_worded(refused, text, output):
-    """Returns the refused request with the changes that a remedy describes in words or shows above, or None."""
-    variables = dict(refused.variables)
+    """Yields the refused request with each change that a remedy describes in words, or shows above."""
     if "command above" in text:
         arguments = shlex.split(re.findall(r"ansible-playbook .*", output)[-1])
         given = (argument.removeprefix("etcd_cluster_").partition("=") for argument in arguments)
-        variables.update({name: value for name, is_variable, value in given if is_variable})
-    elif "set etcd_cluster_restore_again" in text:
-        variables["restore_again"] = "again"
-    elif "unset etcd_cluster_restore_until" in text:
-        variables.pop("restore_until", None)
-    else:
-        return None
-    return Request.of(refused.entry_point, **variables)
+        yield refused.changed(**{name: value for name, is_variable, value in given if is_variable})
+    for words, variables in _WORDED.items():
+        if words in text:
+            yield refused.changed(**variables)
 
 
 def _filled_in(site, files, request, outcome):
-    """Yields the request with its placeholders replaced, if that is possible."""
-    variables = dict(request.variables)
+    """Returns the requests that an operator would make of one with placeholders."""
     source = request.get("restore_from")
-    sources = [source]
     if source == "FILE":
         listed = [file for file in files if file.kind == BACKUP and file.is_intact and file.place != DOWNLOAD]
-        sources = [path_of(file) for file in sorted(listed, key=lambda file: file.path.name)[-1:]]
-    elif source.endswith("@CLUSTER"):
+        newest = sorted(listed, key=lambda file: file.path.name)[-1:]
+        return [request.changed(restore_from=path_of(file)) for file in newest]
+    if source.endswith("@CLUSTER"):
         labels = re.findall(r"@([0-9a-f]+(?:-[\w-]+)?)", outcome.output)
         own = [label for cluster_id in site.cluster_ids for label in labels if label.startswith(f"{cluster_id:x}")]
-        sources = [source.replace("CLUSTER", label) for label in own[-1:]]
-    if request.get("forget") == "NAME":
-        variables["forget"] = CLUSTER_NAME
-    if not {"NAME", "TIME"} & set(variables.values()):
-        for chosen in sources:
-            yield Request.of(request.entry_point, **{**variables, **({"restore_from": chosen} if source else {})})
+        return [request.changed(restore_from=source.replace("CLUSTER", label)) for label in own[-1:]]
+    if request.get("recover_from") == "NAME":
+        hosts = [site.hosts[file.place] for file in files if file.kind == DATABASE]
+        return [request.changed(recover_from=host.member.name) for host in hosts]
+    return [] if request.get("restore_until") == "TIME" else [request]

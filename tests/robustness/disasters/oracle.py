@@ -30,23 +30,21 @@ class Oracle:
         # No state has both sides of a fork. The side that the cluster has continued counts, if a file shows it.
         last_continued = max(shown - self._ledger.abandoned, default=0)
         self.forked = {number for number in shown & self._ledger.abandoned if number < last_continued}
-        self.needed = (_union(self._without_forgotten(site, counted)) & shown) - self.forked
+        self.needed = (self._unforgotten(site, counted) & shown) - self.forked
 
-    def _without_forgotten(self, site, files):
-        """Leaves out the files whose writes are all in a member's data that `forget` gives up."""
+    def _unforgotten(self, site, files):
+        """Returns the writes in these files, without those in the members' data that `forget` gives up."""
         if not self._request.get("forget"):
-            return files
+            return _union(files)
         with_database = {file.place for file in self.files if file.kind == DATABASE}
         members = [file for file in self.files if file.kind in (DATABASE, WAL) and file.place in with_database]
-        if self._request.get("restore_until"):
-            sources = self._named or [file for file in files if file.place == DOWNLOAD]
-            restored = max((file.cluster_id for file in sources), key=site.cluster_ids.index, default=None)
-            members = [file for file in members if file.cluster_id != restored]
-        return [
-            file
-            for file in files
-            if file.writes - self.forked - _union(member for member in members if member.cluster_id == file.cluster_id)
-        ]
+        if not self._request.get("restore_until"):
+            return _union(files) - _union(members)
+        # With a target, it gives up only other clusters than the restored one.
+        sources = self._named or [file for file in files if file.place == DOWNLOAD]
+        restored = max((file.cluster_id for file in sources), key=site.cluster_ids.index, default=None)
+        forgotten = _union(file for file in members if file.cluster_id != restored)
+        return _union(file for file in files if file.cluster_id == restored) | (_union(files) - forgotten)
 
     def lacking(self, data):
         """Returns the needed writes that a result lacks, unless the request names an entry or accepts a loss."""

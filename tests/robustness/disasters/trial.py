@@ -201,6 +201,7 @@ class Trial:
         outcome = self._outcomes[request]
         data = outcome.data
         self._trace.append(f"$ {request}\n    " + (str(sorted(data.writes)) if data else outcome.message))
+        self._trace += [f"  {line.strip()}" for line in outcome.output.splitlines() if "ansible-playbook" in line]
         if data and request.entry_point != "restore_keys":
             oracle = Oracle(self.site, self._files, request)
             if not oracle.is_real_state(data):
