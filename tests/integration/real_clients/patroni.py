@@ -64,6 +64,7 @@ def restart(hosts: Sequence[Host]) -> None:
     hosts[0].shell(f"timeout 120 patronictl -c {DIRECTORY} pause --wait")
     for host in hosts:
         host.shell(f"systemctl restart {UNIT}")
+        waiting.for_answer(f"Patroni on {host.name}", lambda: _get(host, "patroni"), 120)  # noqa: B023
     hosts[0].shell(f"timeout 120 patronictl -c {DIRECTORY} resume --wait")
 
 
