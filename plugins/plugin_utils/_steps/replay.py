@@ -163,6 +163,8 @@ def _replay_result(run: Run, replayed: Result, notes: str, verification: str) ->
     """Returns the step's result for a replayed snapshot, which keeps the time and the cluster ID of the backup."""
     backup = run.snapshot["snapshot"]
     taken_at = backup["taken_at"] or run.snapshot_contents["modified"]
+    # A file's modification time does not prove that its data is recent.
+    is_stale = backup["is_stale"] or not backup["taken_at"]
     origin = {
         "host": replayed["on_host"]["host"],
         "origin": replay.replay_origin(run),
@@ -171,7 +173,12 @@ def _replay_result(run: Run, replayed: Result, notes: str, verification: str) ->
     }
     return {
         **replayed,
-        "snapshot": {**replayed["snapshot"], "cluster_id": backup["cluster_id"], "taken_at": taken_at},
+        "snapshot": {
+            **replayed["snapshot"],
+            "cluster_id": backup["cluster_id"],
+            "taken_at": taken_at,
+            "is_stale": is_stale,
+        },
         "time": f"entry {replayed['raft_index']}",
         "notes": notes,
         "host": run.source["host"],
@@ -189,7 +196,7 @@ def save_calls(run: Run) -> list[Call]:
     replayed = run.operation.restores_file and run.source["replay"]
     if not (replayed and replayed["host"] == run.host):
         return []
-    names = ("size", "sha256", "revision", "cluster_id", "taken_at", "members")
+    names = ("size", "sha256", "revision", "cluster_id", "taken_at", "is_stale", "members")
     record = {name: dict(run.snapshot["snapshot"])[name] for name in names}
     args = {"path": run.desired["snapshot_copy"], "is_temporary": True, "directory": run.options["backup_host_dir"]}
     return [Call("member_backups", {"state": "stored", **args, "record": {**record, "replay": replayed["origin"]}})]

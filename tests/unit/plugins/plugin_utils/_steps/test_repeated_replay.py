@@ -187,7 +187,9 @@ def test_the_result_is_saved_on_one_host_and_recorded_on_each():
     run = replaying(options={"backup_host_dir": "/saved", "backup_dir": ""})
     run.shared["snapshot"]["replay"] = {"host": "h2", "origin": ORIGIN, "last_index": 9}
     snapshot = run.shared["snapshot"]["snapshot"]
-    record = {name: snapshot[name] for name in ("size", "sha256", "revision", "cluster_id", "taken_at", "members")}
+    record = {
+        name: snapshot[name] for name in ("size", "sha256", "revision", "cluster_id", "taken_at", "is_stale", "members")
+    }
     saving = play("restore.stage", run.context("h2"), df=ROOM).args("member_backups")
     source = {"path": COPY, "is_temporary": True}
     assert saving == {"state": "stored", **source, "directory": "/saved", "record": {**record, "replay": ORIGIN}}

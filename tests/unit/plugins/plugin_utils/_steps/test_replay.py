@@ -88,7 +88,8 @@ def test_check_mode_prints_the_command_that_undoes_a_deletion(until, states):
 def test_the_result_has_the_time_of_the_backup(taken_at, expected):
     run = replaying()
     run.shared["snapshot"]["snapshot"]["taken_at"] = taken_at
-    assert apply(run).result["snapshot"]["taken_at"] == expected
+    snapshot = apply(run).result["snapshot"]
+    assert (snapshot["taken_at"], snapshot["is_stale"]) == (expected, taken_at is None)
 
 
 def test_a_difference_is_refused_without_trying_another_wal():
