@@ -24,7 +24,8 @@ def read_history(file: str, selection: Selection, path: str, since: int = 0) -> 
         if version.revision > since and selection.matches(version.key):
             fields = decode("KeyValue", version.read())
             value = None if version.is_deletion else fields.get("value", b"")
-            _add(source, LoggedWrite(version.revision, "", version.key, b"", value, False, fields.get("lease", 0)))
+            lease = fields.get("lease", 0)
+            _add(source, LoggedWrite(version.revision, "", version.key, b"", value, is_update=False, lease=lease))
 
     with open_database(file) as (read_at, _size, _in_use):
         content = read_content(read_at)

@@ -108,7 +108,8 @@ def test_a_deletion_is_undone_from_the_backup_of_a_timer(release, tmp_path):
         site.play("restore", *source, **variables)
         assert (data(site), count_keys(site), plaintext_on_controller(site)) == (expected, 13, [])
         assert len(list(tmp_path.glob("etcd-backups/etcd/*.db.age"))) == 1
-        assert site.changes("restore", *source, **variables) == []
+        # The client's health command has written a key since.
+        assert site.failure("restore", *source, **variables)["refusal"]["code"] == "already_restored"
 
 
 @pytest.fixture(scope="module")
