@@ -1400,14 +1400,101 @@ releases:
         a new backup instead of archiving such a request. Update the timers, change
         the passwords that were set since the archive's first backup, and delete the
         unencrypted increments off-site and on the hosts. See ``SECURITY.md``.
-    fragments:
-    - 0.7.0.yml
-    - archive-status.yml
-    - failing-hosts.yml
-    - installed-readme.yml
-    - key-history.yml
-    - restore-speed.yml
-    - safe-compaction.yml
-    - total-loss.yml
-    - verified-replay.yml
     release_date: '2027-01-04'
+  1.0.0:
+    changes:
+      breaking_changes:
+      - '**A key restore could write outdated values.** Without a target, ``restore_keys``
+        is now refused with ``later_writes_exist``, also in check mode, if selected
+        keys were put after the backup and then deleted. Run the printed command,
+        or accept the code.'
+      - '**A restore gave expired locks and leader keys back to their former holders**,
+        so that Patroni could promote a lagging server. ``restore``, ``recover`` and
+        ``etcd_snapshot_restore`` now revoke such leases, which deletes their keys.
+        A snapshot of unknown age loses all leases, so keep its record or its name.
+        With the module, add the snapshot''s age to ``min_lease_ttl``.'
+      - '**A restore, a recovery or a drill could succeed without writes that another
+        reachable file had.** Check the data of earlier runs. Such a run is now refused
+        with ``later_writes_exist``, and prints the command for the latest state.
+        Where you mean to restore an older backup, as for a copy, accept that code.
+        The modules ``etcd_snapshot_restore`` and ``etcd_data_dir_snapshot`` take
+        it in their new option ``accept``.'
+      - A directory with files from before and after a restore by an earlier version
+        counts as two clusters. Until the older files have expired, name the cluster
+        as ``DIRECTORY@CLUSTER``, also in a drill.
+      - A drill fails with ``data_too_old`` if the WAL archive has stopped. Run ``deploy``,
+        so that the timers record that.
+      - A finished ``restore`` that is repeated after the cluster's keys have changed
+        is refused with ``already_restored``. Remove it from plays that run regularly,
+        or set a new ``etcd_cluster_restore_again`` to restore again.
+      - Backups and increments have longer names. Update scripts that expect ``TIME.db``;
+        the patterns ``*.db`` and ``*.db.age`` still match, and still sort by time.
+      - '``etcd_cluster_restore_until=end`` also applies the last entries that no
+        member has recorded as committed. To leave them out, give a Raft index.'
+      - '``restore_keys`` fails if no selected key has the source''s value at its
+        end. If a play expects that, handle ``keys_differ`` and ``no_keys_selected``.'
+      bugfixes:
+      - etcd_backup - a drill passed although the WAL archive had stopped, if a later
+        backup had been uploaded.
+      - etcd_cluster role - ``etcd_cluster_restore_until=end`` left out the last acknowledged
+        writes unless the WALs of a majority had survived.
+      - etcd_cluster role - ``restore_keys`` ended while Kubernetes could still give
+        a restored node port or cluster IP to another Service. It now waits until
+        the API server has reserved them, which can take three minutes.
+      - etcd_cluster role - ``restore_keys`` succeeded although no selected key had
+        the source's value at its end. It is now refused with ``keys_differ`` or ``no_keys_selected``
+        if the plan shows that, and otherwise fails with ``verification_failed``.
+      - etcd_cluster role - ``restore_keys`` with ``keys_differ`` gave a lock or leader
+        key back to its former holder. It now keeps a key that a client holds with
+        another lease.
+      - etcd_cluster role - ``restore_keys`` without a target restored old values
+        of keys that were put after the backup and then deleted, and left out those
+        that were created since. It is now refused with ``later_writes_exist``, and
+        prints the command that restores the later values. If no WAL reaches back
+        to the backup, it searches the later backups, their increments and the cluster's
+        history, and is also refused if a later file cannot be read.
+      - etcd_cluster role - ``restore`` and ``recover`` gave expired leases their
+        full TTL again, so a restored leader key could make Patroni promote a former
+        primary and lose committed rows. They now revoke the leases whose TTL may
+        have passed, before a client can connect, and the plan counts the keys that
+        this deletes.
+      - etcd_cluster role - a finished restore that was repeated after the cluster
+        had changed succeeded without restoring anything. It is now refused with ``already_restored``.
+      - etcd_cluster role - after ``allocation_conflict``, the command that ``restore_keys``
+        prints for the other keys restored StatefulSets and Pods that created an omitted
+        PersistentVolumeClaim anew, and empty. It now leaves out such objects, with
+        their owners and dependents.
+      - etcd_cluster role - backups that two hosts or clusters uploaded to one directory
+        in the same second overwrote each other, and a restore could then return the
+        data of the other cluster.
+      - etcd_cluster role - in a downloaded directory, the backup of a member without
+        quorum could count as a newer cluster. Clusters are now ordered by a record
+        that each restore writes, and no longer by clocks and sampled writes.
+      - etcd_cluster role, etcd_backup, etcd_snapshot_restore, etcd_data_dir_snapshot
+        - a restore, a recovery or a drill could succeed without writes that another
+        backup, increment, database or WAL had. It is now refused with ``later_writes_exist``,
+        with the command for the latest state. ``status`` gives the same advice.
+      - etcd_data_dir_snapshot - the snapshot had a higher Raft index than the member's
+        last entry, so that a replay on top of it skipped entries.
+      minor_changes:
+      - etcd_backup, etcd_cluster role - the name of a new backup also has its cluster,
+        member and log position, and that of an increment its cluster and a digest.
+        Files with the earlier names still restore.
+      - etcd_snapshot, etcd_backup, etcd_data_dir_snapshot - add the return value
+        ``snapshot.is_stale``.
+      - etcd_snapshot_restore - add the options ``min_lease_ttl`` and ``origin``,
+        and the return value ``revoked_keys``. The restored database records from
+        which cluster it was made.
+      release_summary: No restore, recovery or drill leaves behind a write that a
+        reachable file shows, unless you confirm the loss. Backups record their cluster
+        and its origin, and a restore revokes expired leases. Before you upgrade,
+        read ``docs/reference/upgrade-notes.md``.
+    fragments:
+    - 1.0.0.yml
+    - backup-names.yml
+    - key-restore-later-puts.yml
+    - key-restore-omitted-claims.yml
+    - later-writes.yml
+    - restored-keys-stay.yml
+    - restored-leases.yml
+    release_date: '2027-01-05'
