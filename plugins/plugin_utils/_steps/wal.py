@@ -18,6 +18,7 @@ from ...module_utils._core.output.report import refusal_result
 from ...module_utils._core.records.cluster import MemberProgress
 from ...module_utils._core.records.keys import SearchData
 from ...module_utils._core.records.snapshots import HostFile
+from ...module_utils._core.refusals.advice import next_step_in
 from ...module_utils._core.refusals.refusal import REPLAY_DIFFERS, WAL_MISMATCH, Refusal
 from ...module_utils._core.role.data import quota
 from ...module_utils._core.role.data.replay import choose_logs, member_checkpoints, needs_status, preferring_archive
@@ -179,7 +180,7 @@ def _explain_failures(step: Step, choice: Choice, failures: list[tuple[str, Resu
     for host, result in failures:
         if "refusal" in result:
             fields = result["refusal"]
-            refusals.append((host, Refusal(fields.get("code"), fields.get("message"), fields.get("next_step"))))
+            refusals.append((host, Refusal(fields.get("code"), fields.get("message"), next_step_in(fields))))
     has_other_history = any(refusal.code == WAL_MISMATCH for _host, refusal in refusals)
     for host, result in failures:
         if "refusal" not in result:

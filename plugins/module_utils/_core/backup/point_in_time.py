@@ -14,7 +14,7 @@ import typing as t
 from ..records.snapshots import Bundle, LogData
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise, join_advice
+from ..refusals.advice import advise, in_order, join_advice
 from ..refusals.refusal import Refusal
 
 END = "end"
@@ -191,8 +191,12 @@ def other_history(directory: str, difference: str) -> Refusal:
     return Refusal(
         codes.WAL_MISMATCH,
         f"the WAL in {directory} does not continue the backup, as happens if a cluster is created again with the same "
-        f"IDs: {difference}",
-        f"Set etcd_cluster_restore_from to a backup that was taken since then. {_WITHOUT_REPLAY}",
+        f"IDs, or returns to a VM snapshot: {difference}",
+        in_order(
+            "Set etcd_cluster_restore_from to a backup that was taken since then.",
+            advise("To keep the members' data instead, run {}.", terms.RECOVER),
+            _WITHOUT_REPLAY,
+        ),
     )
 
 
@@ -241,11 +245,11 @@ def verification_text(start: int, last_index: int, verified_index: int) -> str:
 def no_usable_wal(refusals: t.Sequence[tuple[str, Refusal]], choice: Choice, start: int) -> Refusal:
     """Combines the refusals of all hosts that failed to replay their WAL. `start` is the backup's last entry."""
     message = ".\n".join(f"on {host}, {refusal.message}" for host, refusal in refusals)
-    steps = list(dict.fromkeys(refusal.next_step for _host, refusal in refusals))
+    steps = [refusal.next_step for _host, refusal in refusals]
     # A WAL that ends earlier would lose writes, so it was not tried.
     fallbacks = [candidate for candidate in choice.behind if candidate.committed > start]
     if fallbacks:
         until = f"-e etcd_cluster_restore_until={fallbacks[0].committed}"
         steps.insert(0, f"The {fallbacks[0].label} ends earlier. To lose the later writes, use {until}.")
     _host, first_refusal = refusals[0]
-    return Refusal(first_refusal.code, message, join_advice(" ", steps))
+    return Refusal(first_refusal.code, message, in_order(*steps))

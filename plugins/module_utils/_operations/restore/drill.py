@@ -107,7 +107,10 @@ def _require_complete(selected: Selected, accept: t.Sequence[str]) -> list[str]:
     """Raises Refused if another file shows writes that the result would lack. Returns warnings if that is accepted."""
     result = replayed_state(named_state(selected.path, selected.snapshot), selected.archive)
     later = later_states(result, selected.states)
-    refusal = later_writes_refusal(later, latest_source(later, selected.states), accept) if later else None
+    source = latest_source(later, selected.states)
+    # A drill takes only a directory.
+    playbook = "restore" if source and os.path.isfile(source["restore_from"]) else ""
+    refusal = later_writes_refusal(later, source, accept, playbook) if later else None
     outcome = run_checks([lambda: fork_refusal(selected.archive, accept), lambda: refusal], accept)
     if isinstance(outcome, Refusal):
         raise Refused(outcome)

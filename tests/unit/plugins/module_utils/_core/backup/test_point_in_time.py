@@ -13,6 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups i
     backup_summary,
     members_with_wal_since,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, commands_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 
 BACKUP = point_in_time.Backup(8, "c1", frozenset(("a1", "a2", "a3")))
@@ -69,6 +70,12 @@ def test_only_the_wal_of_the_backups_cluster_is_used():
 def test_the_refusals_of_a_replay_have_their_codes():
     refusals = point_in_time.wal_incomplete(8, 20, "a gap"), point_in_time.other_history("/wal", "other writes")
     assert [one.code for one in refusals] == ["wal_incomplete", "wal_mismatch"]
+
+
+def test_members_with_another_history_can_be_recovered_instead():
+    other = point_in_time.other_history("/wal", "another term")
+    refusal = point_in_time.no_usable_wal([("h1", other), ("h2", other)], point_in_time.Choice(20, [], []), 8)
+    assert [command.action for command in commands_of(refusal.next_step, PLAYBOOK)] == ["recover"]
 
 
 def test_status_says_whether_a_wal_reaches_back_to_the_newest_backup():
