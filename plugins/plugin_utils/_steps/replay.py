@@ -98,9 +98,10 @@ def _check_finished(step: Step, cluster_id: str) -> None:
         return
     step.require(earlier_restores.check_unchanged(run, cluster_id, later_states.databases_of(run, cluster_id)))
     if run.options["restore_until"] in ("", END):
-        backup = later_states.backup_state(run)
+        result = later_states.backup_state(run)
         last_index = earlier_restores.replayed_index(run, cluster_id)
-        result = backup._replace(raft_index=last_index, revision=0) if last_index > backup.raft_index else backup
+        if last_index > result.raft_index:
+            result = result._replace(raft_index=last_index, term=0, revision=0)
         later_writes.require_complete(step, result, earlier_restores.again_variables(run, cluster_id))
 
 

@@ -141,7 +141,8 @@ def latest_source(later: t.Sequence[KnownState], known: t.Sequence[KnownState]) 
         if not (best and (logs or _contains(best, latest))):
             continue
         last_index = max(state.raft_index for state in (best, *logs))
-        reached = best._replace(raft_index=last_index, revision=0) if logs else best
+        last_term = max(state.term for state in (best, *logs))
+        reached = best._replace(raft_index=last_index, term=last_term, revision=0) if logs else best
         # An index would not say which side of a fork is meant.
         is_complete = all(state.is_abandoned_by(reached) for state in later_states(reached, later))
         return {"restore_from": best.restore_from, "restore_until": END if is_complete else str(last_index)}

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import itertools
 import os
-import struct
 
 from ..._core.backup.backups import backup_seconds
 from ..._core.state.data_directory import Replay
@@ -18,14 +17,13 @@ from ..data.database_file import database_path
 from ..data.raft_files import wal_size_after
 from ..host.throwaway import UNREACHABLE_URL
 from .batches import require_unexpired_leases, write_batch
-from .data_dir_copy import assign_cluster, copy_entries, discard_log, edit_database, max_copy_size
+from .data_dir_copy import assign_cluster, copy_entries, discard_log, edit_database, max_copy_size, set_last_entry
 from .isolated_member import apply_log
 from .member_logs import Paths
 from .replay_source import Source
 
 _MEMBER = InitialMember(1, "replay", (UNREACHABLE_URL,))
 _MEMBERSHIP_BUCKETS = (b"members", b"members_removed")
-_NUMBER = struct.Struct(">Q")
 
 
 def apply_entries(program: str, source: Source, copy: str, start: int, last_index: int) -> None:
@@ -54,7 +52,7 @@ def _apply_archive(program: str, bundle: str, copy: str, start: int, last_index:
         require_unexpired_leases(copy, batch)
         discard_log(copy)
         term = batch.term
-    _set_last_entry(copy, last_index, term)
+    set_last_entry(copy, last_index, term)
 
 
 def _apply_wal(program: str, paths: Paths, copy: str, start: int, last_index: int) -> None:
@@ -73,16 +71,7 @@ def _apply_wal(program: str, paths: Paths, copy: str, start: int, last_index: in
     log = copy_entries(*paths, copy, replay, cluster)
     _apply_copied_log(program, copy, cluster, last_index)
     discard_log(copy)
-    _set_last_entry(copy, last_index, log.term_at(last_index))
-
-
-def _set_last_entry(copy: str, index: int, term: int) -> None:
-    """Stores in the copy's database which entry of the original log it ends with. A `term` of 0 is not stored."""
-    state = {b"consistent_index": _NUMBER.pack(index)}
-    if term:
-        state[b"term"] = _NUMBER.pack(term)
-    with edit_database(database_path(copy)) as database:
-        database.replace(b"meta", {**database.values(b"meta"), **state})
+    set_last_entry(copy, last_index, log.term_at(last_index))
 
 
 def _apply_copied_log(program: str, copy: str, cluster: NewCluster, last_index: int) -> None:

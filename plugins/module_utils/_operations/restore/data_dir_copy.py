@@ -125,15 +125,16 @@ def assign_cluster(copy: str, cluster: NewCluster) -> None:
         snapshot.write(content)
 
 
-def store_position(copy: str, replay: Replay) -> None:
-    """Gives a replayed database the index and the term of the member's last entry. Raises OSError.
+def set_last_entry(copy: str, index: int, term: int) -> None:
+    """Stores in the copy's database which entry of the original log it ends with. A `term` of 0 is not stored.
 
-    The temporary etcd has appended entries of its own, which would hide as many later ones of the real cluster.
+    A temporary etcd appends entries of its own, which would hide as many later ones of the real cluster.
     """
-    position = {b"consistent_index": replay.last_index, b"term": replay.last_term}
+    state = {b"consistent_index": index.to_bytes(8, "big")}
+    if term:
+        state[b"term"] = term.to_bytes(8, "big")
     with edit_database(database_path(copy)) as database:
-        stored = {name: number.to_bytes(8, "big") for name, number in position.items()}
-        database.replace(b"meta", {**database.values(b"meta"), **stored})
+        database.replace(b"meta", {**database.values(b"meta"), **state})
 
 
 @contextlib.contextmanager

@@ -38,7 +38,7 @@ from ..data.replay import read_with_replay
 from ..host.atomic import remove_tree, rename
 from ..host.throwaway import UNREACHABLE_URL
 from .compaction import compact_database
-from .data_dir_copy import assign_cluster, copy_database, copy_entries, max_copy_size, store_position
+from .data_dir_copy import assign_cluster, copy_database, copy_entries, max_copy_size, set_last_entry
 from .isolated_member import apply_log
 from .rehearsal import rehearse
 
@@ -168,7 +168,7 @@ def _copy_and_replay(
             raise
         source, _needs_etcd = _copy_consistently(member, copy, lambda: _without_entries(inspect()))
         return source, [f"The WAL was not replayed: {error.message}", *source.warnings]
-    store_position(copy, source.replay)
+    set_last_entry(copy, source.replay.last_index, source.replay.last_term)
     return source, [*source.warnings, *_finish_compactions(member, copy, before, seconds)]
 
 

@@ -62,22 +62,15 @@ def test_killed_restore_of_production_ends_with_the_passwords_of_staging(site, s
 
 
 @pytest.mark.follows("client_failed")
-def test_a_repeated_restore_fails_for_a_client_without_access(site, snapshot):
+def test_a_restore_is_unfinished_until_every_client_has_access(site, snapshot):
     rule = "OUTPUT --protocol tcp --dport 2379 --jump REJECT --reject-with tcp-reset"
     variables = {**snapshot, "previous_root_password": PRODUCTION, "restore_again": "second"}
-    site.play("restore", **variables)
+    site.kill_after("Verify the access to the restored data", "restore", **variables)
+    assert_usable(site)
     with site.firewall("c1", rule):
         failure = site.failure("restore", **variables)
     assert re.findall(r"\w+ on c\d", failure["msg"]) == ["orders on c1"]
     assert failure["error"]["code"] == "client_failed"
-    site.play("restore", **variables)
-    assert_usable(site)
-
-
-def test_a_killed_restore_is_finished_after_clients_have_written(site, snapshot):
-    variables = {**snapshot, "previous_root_password": PRODUCTION, "restore_again": "third"}
-    site.kill_after("Verify the access to the restored data", "restore", **variables)
-    assert_usable(site)
     site.play("restore", **variables)
     assert site.failure("restore", **variables)["refusal"]["code"] == "already_restored"
 

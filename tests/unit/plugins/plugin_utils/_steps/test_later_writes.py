@@ -21,6 +21,7 @@ from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT, restoring, w
 from tests.unit.plugins.plugin_utils._steps.test_recover import recovering
 from tests.unit.plugins.plugin_utils._steps.test_replay import apply
 from tests.unit.plugins.plugin_utils._steps.test_restore_directory import commands_in
+from tests.unit.plugins.plugin_utils._steps.test_restore_keys import selecting
 
 REFUSED = "later_writes_exist"
 SUCCESSOR = Origin("c2", "etcd", "c1", {"c1": 30}).text
@@ -165,3 +166,11 @@ def test_a_backup_that_the_selection_has_found_damaged_is_not_offered():
     run.shared["snapshot"]["selection"] = {"bundle": None, "reason": "", "label": "", "states": [damaged]}
     step = apply(run)
     assert (step.outcome, step.shown) == (REFUSED, [])
+
+
+def test_a_key_restore_to_the_end_is_refused_with_a_command_for_the_same_keys():
+    run = with_state(selecting(restore_until="end"), "", "backup", 30, 30, restore_from="/later")
+    step = play("restore_keys.plan", run.context())
+    (command,) = commands_in("\n".join(step.shown))
+    names = [argument.partition("=")[0] for argument in command[-5::2]]
+    assert (step.outcome, names) == (REFUSED, [f"etcd_cluster_restore_{name}" for name in ("keys", "from", "until")])
