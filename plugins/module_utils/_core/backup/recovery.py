@@ -155,7 +155,7 @@ def recover(
         quorum_refusal = _check_quorum_lost(cluster, assessment)
     later_writes = _check_later_writes(assessment, hosts, known, consent)
     if later_writes and not later_writes.is_accepted(consent.accept):
-        return later_writes if _is_reverted(assessment, known) else quorum_refusal or later_writes
+        return later_writes if _is_reverted(assessment, known, consent) else quorum_refusal or later_writes
     if chosen.has_database_only and not (named and consent.database_only):
         # The assessment has replaced the log position of `chosen` with that of its usable data.
         as_observed = next(host for host in hosts if host.name == chosen.name)
@@ -328,7 +328,7 @@ def _check_later_writes(
     assessment: Assessment, hosts: t.Sequence[SurvivingData], known: t.Sequence[KnownState], consent: Consent
 ) -> Refusal | None:
     """Refuses a recovery if a backup, an increment or an unusable member has writes that the best data lacks."""
-    result = _state_of(assessment.best)
+    result = _state_of(_resuming_host(assessment, consent))
     if assessment.loss.is_possible:
         usable = {host.name for host in assessment.candidates}
         known = [*known, *(_state_of(host) for host in hosts if host.name not in usable and host.directory.cluster_id)]
@@ -343,9 +343,16 @@ def _check_later_writes(
     return later_writes_refusal(later, source, sorted(consent.accept), playbook="restore")
 
 
-def _is_reverted(assessment: Assessment, known: t.Iterable[KnownState]) -> bool:
+def _resuming_host(assessment: Assessment, consent: Consent) -> SurvivingData:
+    """Returns the host with whose data the cluster goes on: one that can start if a quorum can, or else the best."""
+    if consent.database_only or not assessment.possible_quorum().holds:
+        return assessment.best
+    return max((host for host in assessment.candidates if host.can_start), key=lambda host: host.position)
+
+
+def _is_reverted(assessment: Assessment, known: t.Iterable[KnownState], consent: Consent) -> bool:
     """Returns whether the logs of a majority end before a saved state, as after a return to a VM snapshot."""
-    term, index = assessment.best.position
+    term, index = _resuming_host(assessment, consent).position
     # A damaged increment has no term.
     is_behind = any(state.raft_index > index or state.term > term for state in known)
     return is_behind and not assessment.loss.is_possible

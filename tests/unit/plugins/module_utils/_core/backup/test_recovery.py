@@ -264,6 +264,13 @@ def test_the_log_of_an_unusable_member_counts_if_a_quorum_may_have_had_it(member
     assert verdict([*hosts, left("m3", 100, members)], "m2") == expected
 
 
+def test_a_reverted_majority_is_not_started_although_a_database_has_the_later_writes():
+    stored = {"database_readable": True, "stored_members": THREE, "consistent_index": 130, "database_term": 3}
+    ahead = left("m1", 130, damaged=("there is no write-ahead log",), **stored)
+    found = recover(None, [ahead, left("m2"), left("m3")], Consent(), [saved("database", 130, 120)])
+    assert (ahead.has_database_only, found.code) == (True, "later_writes_exist")
+
+
 def test_damaged_host_cannot_be_the_survivor():
     hosts = [left("m1", 100, FIVE, damaged=("its database is half there",)), left("m2", 100, FIVE)]
     assert playbook_step(refused(hosts)).endswith("=m2")
