@@ -142,7 +142,7 @@ options:
     description:
       - The refusal codes to override.
       - Without V(later_writes_exist), the module refuses if a backup or an increment has writes that neither the
-        snapshot nor the replaced data has. It looks in the snapshot's directory, and up to three levels below it.
+        snapshot nor the replaced data has. It looks in and below the snapshot's directory, and in those beside it.
     type: list
     elements: str
     choices: [later_writes_exist]

@@ -21,7 +21,7 @@ from .directory import ENCRYPTED, IncrementPath
 
 _MAY_BE_SNAPSHOT = re.compile(r"\.db|snap", re.IGNORECASE)
 # A named backup may be in a directory with a large tree below it, such as a home directory.
-LEVELS_BELOW_BACKUP = 3
+_LEVELS_BELOW_BACKUP = 3
 _LABEL = re.compile(r"[0-9a-f]{1,16}(-\S+)?")
 
 
@@ -63,7 +63,7 @@ class BucketFiles:
     def add_around(self, backup: str) -> BucketFiles:
         """Adds the files in and below a backup's directory, and in those beside it, which other hosts may have."""
         own = os.path.dirname(backup)
-        self.add_tree(own, LEVELS_BELOW_BACKUP)
+        self.add_tree(own, _LEVELS_BELOW_BACKUP)
         unreadable = list(self.unreadable)
         is_nested = os.path.basename(own) == ENCRYPTED
         parent = os.path.dirname(os.path.dirname(own) if is_nested else own)

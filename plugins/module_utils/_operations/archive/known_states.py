@@ -18,7 +18,7 @@ from ..backup.verification import with_name
 from ..cluster.exceptions import Refused
 from ..data.database_file import database_path, read_database
 from ..data.known_state import named_state, state_in
-from .bucket_files import LEVELS_BELOW_BACKUP, BucketFiles
+from .bucket_files import BucketFiles
 from .survey import Survey
 
 
@@ -44,14 +44,20 @@ def states_on_controller(backup_dir: str) -> list[KnownState]:
 
 
 def require_latest(path: str, snapshot: Snapshot, data_dir: str) -> None:
-    """Raises Refused if a file in or below the directory of `path` is ahead of that snapshot and the replaced data.
+    """Raises Refused if a file around the snapshot at `path` is ahead of that snapshot and the replaced data.
 
     `snapshot` describes its verified plain copy. Raises OSError.
     """
     result = named_state(path, with_name(snapshot, path))
-    files = BucketFiles().add_tree(os.path.dirname(path), LEVELS_BELOW_BACKUP)
+    files = BucketFiles().add_around(path)
     survey = Survey(files, NO_IDENTITY, tempfile.gettempdir(), since=time_in_name(os.path.basename(path)))
-    known = survey.states()
+    own = os.path.join(os.path.dirname(path), "")
+    # The directories beside a copied snapshot are unrelated, unless they have the uploads of other hosts.
+    known = [
+        state
+        for state in survey.states_around(result)
+        if state.path.startswith(own) or time_in_name(os.path.basename(state.path))
+    ]
     later = later_states(result, known, settled=states_on_host(data_dir, ()))
     if later:
         raise Refused(later_writes_refusal(later, latest_source(later, known), (), playbook="restore"))

@@ -317,6 +317,6 @@ def test_snapshot_with_later_increments_is_restored_only_with_consent(tmp_path, 
     refused = restore(tmp_path, snapshot=snapshot, check_mode=check_mode)
 
     assert (refused.refusal, (tmp_path / "data").exists()) == ("later_writes_exist", False)
-    assert f"etcd_cluster_restore_from={snapshot.parent}@2" in refused["refusal"]["next_step"]
+    assert f"etcd_cluster_restore_from={bucket.root}@2" in refused["refusal"]["next_step"]
     assert restore(tmp_path, snapshot=snapshot, accept="later_writes_exist").changed
     assert restore(tmp_path, snapshot=snapshot).ok
