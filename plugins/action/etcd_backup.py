@@ -10,9 +10,9 @@ import typing as t
 
 from ansible.utils.display import Display
 
-from ..module_utils._core.backup.encryption import check_plain_backup
+from ..module_utils._core.backup.encryption import check_plain_backup, plain_upload
 from ..module_utils._core.backup.snapshots import Retention, Snapshot
-from ..module_utils._core.options import age_keys, converters
+from ..module_utils._core.options import age_keys, converters, offsite_command
 from ..module_utils._core.refusals.advice import render_advice
 from ..module_utils._module.option_forms import InvalidOption, parse_options
 from ..module_utils._module.results import failure_result
@@ -35,8 +35,10 @@ from ..module_utils._operations.cluster.exceptions import Refused
 from ..module_utils._operations.host.job_status import update_last_run
 from ..plugin_utils import _drill, _plaintext
 from ..plugin_utils._action import Action, Result
+from ..plugin_utils._compat import written_argument
 from ..plugin_utils._progress import progress
 from ..plugin_utils._staging import fetch, upload
+from ..plugin_utils._target import CALLER_CONTEXT
 
 CONTROLLER_OPTIONS = {
     "keep": {"type": "int"},
@@ -48,7 +50,7 @@ CONTROLLER_OPTIONS = {
     "offsite_timeout": {"type": "float"},
 }
 _ONLY_ON_CONTROLLER: t.Mapping[str, converters.Converter] = {
-    "offsite_command": converters.command,
+    "offsite_command": offsite_command.convert,
     "recipients": age_keys.public_keys,
     "identity": age_keys.key_path,
 }
@@ -98,11 +100,14 @@ class ActionModule(Action):
         recipients = arguments["recipients"]
         if recipients:
             check_recipients(recipients)
+        lacks_recipients = not recipients and not self._requests_plaintext(task_vars)
+        if lacks_recipients and arguments["offsite_command"]:
+            raise Refused(plain_upload("offsite_command"))
         with progress(lambda: "Taking the snapshot"):
             host_result = self._run_on_host(arguments, task_vars)
         if host_result.get("failed"):
             return host_result
-        if not recipients and not converters.is_literal_empty_list(self._task.args.get("recipients")):
+        if lacks_recipients:
             refusal = check_plain_backup(build_listing(directory)["backups"], host_result["snapshot"])
             if refusal:
                 raise Refused(refusal)
@@ -113,7 +118,7 @@ class ActionModule(Action):
             with staging_file(directory, size) as path:
                 snapshot = store_snapshot(self._fetch_snapshot(arguments, task_vars, path, host_result), directory)
             return _finish_backup(snapshot, host_result, arguments, self.context)
-        # The backup directory may be mirrored off-site, so it never has plaintext.
+        # Other programs may copy the backup directory, so it never has plaintext.
         with _plaintext.temporary_directory() as work_dir, staging_file(work_dir, size) as path:
             fetched = self._fetch_snapshot(arguments, task_vars, path, host_result)
             with progress(lambda: "Encrypting the backup"):
@@ -121,6 +126,13 @@ class ActionModule(Action):
         _warn(plain_backup_warnings(directory))
         decryption_failure = self._rehearse_decryption(snapshot, host_result, arguments)
         return _finish_backup(snapshot, {**host_result, **decryption_failure}, arguments, self.context)
+
+    def _requests_plaintext(self, task_vars: Result) -> bool:
+        """Returns whether `recipients` is a literal []. A template does not count: it may be a failed lookup."""
+        if CALLER_CONTEXT in task_vars:
+            # The role has checked its own variable.
+            return True
+        return converters.is_literal_empty_list(written_argument(self._task, "recipients"))
 
     def _run_on_host(self, arguments: Result, task_vars: Result, **extra: t.Any) -> Result:
         """Runs the module etcd_backup on the host, and returns its result."""

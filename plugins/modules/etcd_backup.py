@@ -102,8 +102,9 @@ options:
   offsite_command:
     description:
       - A command and its arguments to run on the controller after the backup has been verified. No shell is used.
-      - In each argument, V({path}), V({directory}) and V({name}) are replaced with the backup's path, directory and
-        file name.
+      - In each argument, V({path}) and V({name}) are replaced with the backup's path and file name. The command must
+        have V({path}), and upload only that file.
+      - It needs O(recipients), or a literal V([]) there to upload plaintext.
       - If the command fails, the task fails, but the backup is kept.
     type: list
     elements: str
@@ -119,8 +120,8 @@ options:
         C(.db.age), and RV(snapshot) has the size and the checksum of that file.
       - Each item is an age or SSH public key, or the content of a recipients file. The task fails unless age can
         encrypt for every key. Post-quantum keys need age 1.3 or newer, and cannot be combined with other keys.
-      - If the cluster's newest backup in O(dest) is encrypted, only an empty list gives a plain backup. A blank or
-        omitted option is then refused.
+      - With O(offsite_command), or if the cluster's newest backup in O(dest) is encrypted, only a literal V([]) gives a
+        plain backup. A blank or omitted option is then refused, and so is a template that yields an empty list.
       - The plaintext is only in Ansible's local temporary directory. If the encryption fails, no backup is saved.
     type: list
     elements: str

@@ -874,11 +874,6 @@ backups:
       type: str
       returned: if they are known
       version_added: 0.7.0
-    exposes_directory:
-      description: V(true), because the off-site command gets the whole backup directory without encryption.
-      type: bool
-      returned: if the command has C({directory}) and there are no recipients
-      version_added: 0.7.0
 expiring:
   description: The certificates in O(expiry_files) that expire within O(expires_within_days).
   type: list

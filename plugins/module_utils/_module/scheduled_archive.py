@@ -29,7 +29,6 @@ from .._operations.archive.passwords import is_public_write, remove_with_passwor
 from .._operations.archive.state import State, read_state, write_state
 from .._operations.archive.store import Store
 from .._operations.archive.upload import Destination, upload
-from .._operations.backup.offsite import keeps_copies
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.data_dir import inspect_data_dir, wal_directory
@@ -140,12 +139,10 @@ class Archive(Job):
     def _withhold_saved_passwords(self) -> None:
         """Deletes the increments with passwords that would leave the host. Other settings or releases saved them."""
         state = self.state
-        is_unchanged = state and state.etcd_version and state.destination == self.destination.digest
-        if is_unchanged or not self.destination.is_unencrypted:
+        if not (state and self.destination.is_unencrypted):
             return
-        pending = state.pending if state else ()
-        only = None if keeps_copies(self.destination.command) else pending
-        self.warnings += remove_with_passwords(self.store.directory, only)
+        if not state.etcd_version or state.destination != self.destination.digest:
+            self.warnings += remove_with_passwords(self.store.directory, state.pending)
 
     def _save_writes(self, backup: Settings | None) -> None:
         """Archives the WAL's new writes. If entries are missing, takes a new backup and continues from there."""
@@ -209,8 +206,7 @@ class Archive(Job):
         member = Member(wal_dir, database_path(self.settings["data_dir"]), is_write)
         if self.destination.is_unencrypted:
             member = member._replace(is_archived=functools.partial(is_public_write, backed_up=backed_up))
-        with self._directory_lock():
-            state, error = capture(state, member, self.store, self.commit)
+        state, error = capture(state, member, self.store, self.commit)
         self._save_state(state)
         if isinstance(error, MissingEntries):
             raise error
@@ -237,9 +233,8 @@ class Archive(Job):
 
         if not has_same_history(backup["newest"]["path"], self.settings["data_dir"], self.settings["wal_dir"]):
             raise MissingEntries("the newest backup has other writes than the member")
-        with self._directory_lock():
-            state = self._save_state(switch_series(state, backup, self.store, self.destination.digest))
-            remove_orphans(self.store.directory, spared_backup=backup_file(state.base.name))
+        state = self._save_state(switch_series(state, backup, self.store, self.destination.digest))
+        remove_orphans(self.store.directory, spared_backup=backup_file(state.base.name))
         self.result["gap_backups"] = 0
         return state
 
@@ -305,46 +300,37 @@ class Archive(Job):
         backup = self._backup_status()
         return bool(backup and os.path.getmtime(backup["newest"]["path"]) > self.previous.get("gap_backup_at", 0))
 
-    def _directory_lock(self) -> t.ContextManager[None]:
-        """Returns a lock against the backup job if the off-site command copies the directory, or else a no-op."""
-        if self.destination.copies_directory:
-            # The files must not change while the command copies them.
-            return lock_directory(self.store.directory)
-        return contextlib.nullcontext()
-
     def _upload_pending(self, state: State) -> State:
         """Uploads the pending files in order, up to the first failure or the time limit. Returns the new state."""
         self.result["offsite_error"] = None
         deadline = time.monotonic() + _UPLOAD_SECONDS
         while state.pending and time.monotonic() < deadline:
-            count = len(state.pending) if self.destination.copies_directory else 1
-            with self._directory_lock():
-                self.result["offsite_error"] = self._upload_files(state, state.pending[:count])
+            self.result["offsite_error"] = self._upload_file(state, state.pending[0])
             if self.result["offsite_error"]:
                 break
-            state = self._save_state(state._replace(pending=state.pending[count:]))
+            state = self._save_state(state._replace(pending=state.pending[1:]))
         return state
 
-    def _upload_files(self, state: State, names: t.Sequence[str]) -> str | None:
-        """Uploads the named files with the off-site command, if there is one. Returns the error message, or None."""
+    def _upload_file(self, state: State, name: str) -> str | None:
+        """Uploads the named file with the off-site command, if there is one. Returns the error message, or None."""
         # Retention may have deleted an earlier series.
-        needed = [name for name in names if state.is_in_series(name) or os.path.exists(self.store.path(name))]
-        if not (needed and self.destination.command):
+        is_needed = state.is_in_series(name) or os.path.exists(self.store.path(name))
+        if not (is_needed and self.destination.command):
             return None
         try:
-            error = upload(self.store, needed, self.destination)
+            error = upload(self.store, name, self.destination)
         except (Refused, OSError) as problem:
             return error_text(problem)
         # A file whose name is not that of an increment is a backup.
-        if not error and not all(map(parse_name, needed)):
-            self._clear_upload_error(needed)
+        if not error and not parse_name(name):
+            self._clear_upload_error(name)
         return error
 
-    def _clear_upload_error(self, uploaded: t.Container[str]) -> None:
-        """Clears the backup job's off-site error if its newest backup is among the uploaded files."""
+    def _clear_upload_error(self, uploaded: str) -> None:
+        """Clears the backup job's off-site error if the uploaded file is its newest backup."""
         backup = self._backup_status()
         # The status has a deadline until the backup job has finished.
-        if backup and os.path.basename(backup["newest"]["path"]) in uploaded and "deadline" not in backup:
+        if backup and os.path.basename(backup["newest"]["path"]) == uploaded and "deadline" not in backup:
             self.warnings += update_last_run(self.store.directory, {"offsite_error": None})
 
     def _record_progress(self, state: State) -> None:

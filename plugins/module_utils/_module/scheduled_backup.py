@@ -14,8 +14,7 @@ from .._core.backup.names import HOST, taker_name
 from .._core.backup.snapshots import Retention, Snapshot
 from .._core.state.model import hex_id
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
-from .._operations.archive.directory import ENCRYPTED, lock_directory, remove_orphans
-from .._operations.archive.passwords import remove_with_passwords
+from .._operations.archive.directory import lock_directory, remove_orphans
 from .._operations.backup.backups import (
     location_digest,
     name_backup,
@@ -25,7 +24,7 @@ from .._operations.backup.backups import (
     store_snapshot,
 )
 from .._operations.backup.encrypted import store_encrypted
-from .._operations.backup.offsite import copy_offsite, keeps_copies
+from .._operations.backup.offsite import copy_offsite
 from .._operations.backup.snapshot import take_snapshot
 from .._operations.backup.snapshot_records import snapshot_data
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -36,6 +35,8 @@ from .._operations.host.job_status import has_archive_stopped
 from .._operations.restore.rehearsal import rehearse
 from .job import Job, error_text, job_connection
 
+# The subdirectory that has the encrypted copy of a backup during its upload.
+_UPLOAD_DIRECTORY = ".uploading"
 # For the settings that a backup.conf of an earlier release lacks.
 _DEFAULTS = {
     "stall_timeout": 60,
@@ -78,31 +79,18 @@ class Backup(Job):
         """Copies a snapshot off-site, encrypted if there are recipients. Returns the error message, or None."""
         command = self.settings["offsite_command"]
         timeout = self.settings["offsite_timeout"]
-        self._withhold_passwords()
         if not (command and self.settings["recipients"]):
             return copy_offsite(command, snapshot, timeout)
-        # The encrypted copies have their own directory, which a command may mirror.
-        directory = os.path.join(self.settings["directory"], ENCRYPTED)
-        is_mirrored = keeps_copies(command)
+        directory = os.path.join(self.settings["directory"], _UPLOAD_DIRECTORY)
+        # A killed run leaves its copy.
+        shutil.rmtree(directory, ignore_errors=True)
         try:
-            if not is_mirrored:
-                shutil.rmtree(directory, ignore_errors=True)
             encrypted = store_encrypted(snapshot, directory, self.settings["recipients"])
-            error = copy_offsite(command, encrypted, timeout)
-            self._apply_retention(encrypted)
+            return copy_offsite(command, encrypted, timeout)
         except (Refused, OSError) as problem:
             return error_text(problem)
         finally:
-            if not is_mirrored:
-                shutil.rmtree(directory, ignore_errors=True)
-        return error
-
-    def _withhold_passwords(self) -> None:
-        """Deletes the increments with passwords before a command first gets the whole directory unencrypted."""
-        is_exposed = keeps_copies(self.settings["offsite_command"]) and not self.settings["recipients"]
-        if is_exposed and not self.previous.get("exposes_directory"):
-            self.warnings += remove_with_passwords(self.settings["directory"])
-        self.result["exposes_directory"] = is_exposed
+            shutil.rmtree(directory, ignore_errors=True)
 
     def _take_snapshot(self) -> Snapshot:
         """Downloads a snapshot of the cluster into the backup directory, and returns it."""

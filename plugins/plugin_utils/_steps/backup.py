@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from ...module_utils._core.role.data import disposal
+from ...module_utils._core.role.protection import encryption
 from ...module_utils._core.state.versions import may_have_v2_keys
 from .._action import Result
 from .._scope import BACKUP_HOST, writes
@@ -20,7 +21,10 @@ def take(step: Step) -> Result:
     options = step.run.options
     backup = step.run.desired["backup"]
     if not backup["src"]:
-        protections.require_recipients(step, step.run)
+        protections.check_backup(step, step.run)
+    is_withheld = encryption.withholds_upload(step.run)
+    if is_withheld and not backup["src"]:
+        step.warn("The backup is not copied off-site, because etcd_cluster_backup_recipients is blank or not set.")
     args = {
         "dest": options["backup_dir"],
         "keep": backup["keep"],
@@ -30,7 +34,7 @@ def take(step: Step) -> Result:
         "stall_timeout": options["stall_timeout"],
         "max_size": options["restore_max_size"],
         "skip_hash_check": options["restore_skip_hash_check"],
-        "offsite_command": options["backup_offsite_command"],
+        "offsite_command": [] if is_withheld else options["backup_offsite_command"],
         "offsite_timeout": options["backup_offsite_timeout"],
         "recipients": options["backup_recipients"],
         "identity": options["backup_identity"] or None,

@@ -158,7 +158,7 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     run = step.run.updated(checked=checked)
     # A rotation may repair certificates before it can plan.
     if backs_up_before_rotation(run) and run.host == first_host(run):
-        protections.require_recipients(step, run)
+        protections.check_backup(step, run)
     if run.desired["manages_certificates"]:
         step.calls(*job_checks(run))
     step.require(cluster_checks.preflight(run, lambda: settings_problems(run)))

@@ -70,7 +70,7 @@ def _stored_snapshot(step: Step, directory: str) -> t.Iterator[tuple[str, str]]:
             stored = store_snapshot(take_snapshot(step, path), directory)
         yield stored.path, stored.path
         return
-    # The backup directory may be mirrored off-site, so it never has plaintext.
+    # Other programs may copy the backup directory, so it never has plaintext.
     with _plaintext.temporary_directory() as work_dir, staging_file(work_dir, 0) as path:
         yield store_encrypted(take_snapshot(step, path), directory, recipients).path, path
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.install import jobs
 from ...module_utils._core.role.protection import encryption, removals
 from ...module_utils._core.role.protection.marker import ABSENT, marker_file
@@ -18,18 +19,25 @@ from .._scope import EACH_HOST, writes
 from .._step import Call, Step
 
 
-def require_recipients(step: Step, run: Run) -> None:
-    """Ends the run if the cluster encrypts its backups, but the variables of `run` have no public keys for that."""
-    for refusal in encryption.check_recipients_kept(run, catalog.build_listing):
+def require_recipients(step: Step, run: Run, upload_refusals: t.Iterable[Refusal] = ()) -> None:
+    """Ends the run if the variables of `run` lack public keys that the cluster's backups or their uploads need."""
+    for refusal in (*encryption.check_recipients_kept(run, catalog.build_listing), *upload_refusals):
         step.discard_changes()
         step.refuse(refusal)
 
 
+def check_backup(step: Step, run: Run) -> None:
+    """Ends the run if its backup to the controller would be stored or uploaded unencrypted by accident."""
+    require_recipients(step, run, encryption.check_controller_upload(run))
+
+
 def check_timer(step: Step) -> None:
-    """Ends the run if it would schedule unencrypted backups by accident, in a cluster that encrypts them."""
+    """Ends the run if it would schedule backups that are stored or uploaded unencrypted by accident."""
     run = step.run
     if encryption.schedules_backups(run) and run.desired["jobs"][BACKUP] in jobs.to_install(run):
-        require_recipients(step, run)
+        require_recipients(step, run, encryption.check_timer_upload(run))
+    elif run.operation.reconciles:
+        step.require(encryption.check_timer_upload(run))
 
 
 def review(step: Step, stores_backup: bool = False, leaving: t.Container[str] = ()) -> Result:
@@ -39,7 +47,7 @@ def review(step: Step, stores_backup: bool = False, leaving: t.Container[str] = 
     unencrypted by accident. `leaving` has the hosts that lose all their timers.
     """
     if stores_backup:
-        require_recipients(step, step.run)
+        check_backup(step, step.run)
     removed = removals.removed_protections(step.run, catalog.build_listing, stores_backup, leaving)
     text = removals.removals_text(removed)
     if step.has_plan:
@@ -55,7 +63,7 @@ def review_without_plan(step: Step) -> Result:
     # These playbooks also apply the schedules on another tool's cluster.
     for member in run.everywhere:
         if encryption.schedules_backups(member):
-            require_recipients(step, member)
+            require_recipients(step, member, encryption.check_timer_upload(member))
     return review(step, stores_backup=run.operation.only_backs_up and not run.desired["backup"]["src"])
 
 

@@ -468,8 +468,9 @@ argument_specs:
       etcd_cluster_backup_offsite_command:
         description:
           - Command and arguments to run after each verified backup.
-          - It runs without a shell, on the machine that stores the backup. C({path}), C({directory}) and C({name})
-            expand to the backup's path, directory and file name.
+          - It runs without a shell, on the machine that stores the backup. C({path}) and C({name}) expand to the
+            backup's path and file name. The command must have C({path}), and upload only that file.
+          - It needs O(etcd_cluster_backup_recipients), or a literal V([]) there to upload plaintext.
         type: list
         elements: str
         default: []
@@ -489,8 +490,8 @@ argument_specs:
           - Public keys for which C(age) encrypts every backup on the controller and off-site.
           - The controller needs C(age), and so do hosts with an off-site command. Backups on a host stay plain.
           - Each item is an age or SSH public key, or the content of a recipients file.
-          - Once a cluster encrypts, only a literal V([]) that you set turns that off. With a blank or missing value,
-            runs that would store a backup or write the backup timer are refused.
+          - With an off-site command, or once a cluster encrypts, only a literal V([]) that you set gives plaintext. With
+            a blank or missing value, runs that would store a backup or write the backup timer are then refused.
         type: list
         elements: str
         default: []

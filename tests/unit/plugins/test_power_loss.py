@@ -423,6 +423,7 @@ def test_backup_on_the_controller(disk, tmp_path, monkeypatch, recipients):
     (disk.root / "plaintext").mkdir()
     monkeypatch.setattr(_plaintext, "_own", lambda: disk.root / "plaintext")
     monkeypatch.setattr(_plaintext, "remove_leftovers", lambda: None)
+    monkeypatch.setattr(backup_action, "written_argument", lambda task, name: task.args[name])
     monkeypatch.setattr(backup_action, "check_recipients", lambda _recipients: None)
     monkeypatch.setattr(age, "encrypt", lambda source, target, _recipients: shutil.copyfile(source, target))
     options = {"dest": disk.root / "backups/orders", "recipients": recipients}
@@ -456,14 +457,14 @@ def test_increments(disk, tmp_path, monkeypatch, is_encrypted):
     # The real file systems of these tests can be smaller than the archive's reserve.
     monkeypatch.setattr(archive_store, "reserved_bytes", lambda *_sizes: 0)
     recipients = [new_key(tmp_path / "identity.txt").recipient] if is_encrypted else []
-    host = ScriptedHost(disk.root, monkeypatch, keep=1, recipients=recipients, offsite_command=["true", "{directory}"])
+    host = ScriptedHost(disk.root, monkeypatch, keep=1, recipients=recipients, offsite_command=["true", "{path}"])
     for value in "cd":
         host.back_up()
         host.write(value)
         config = host.config("archive")
         with disk.loses_nothing():
             assert run_job([config]) == 0
-    assert len(list(host.backups.rglob("*.increment*"))) == 1 + is_encrypted
+    assert len(list(host.backups.rglob("*.increment*"))) == 1
 
 
 def test_cas(disk):

@@ -44,7 +44,7 @@ def test_damaged_copies_are_never_kept_or_uploaded(back_up, snapshot, monkeypatc
     good, (previous,) = snapshot.read_bytes()[:-32], tmp_path.glob("*.db")
     copies = iter([good[:8192].ljust(len(good), b"\0")] * damaged + [good])
     monkeypatch.setattr(ScriptedEndpoint, "snapshot", lambda *_: blobs(next(copies)))
-    code, status, count = back_up(offsite_command=["cp", "{path}", "{directory}/uploaded"])
+    code, status, count = back_up(offsite_command=["cp", "{path}", f"{tmp_path}/uploaded"])
     if damaged == 3:
         assert (code, count, previous.exists(), (tmp_path / "uploaded").exists()) == (1, 1, True, False)
     else:
@@ -52,8 +52,8 @@ def test_damaged_copies_are_never_kept_or_uploaded(back_up, snapshot, monkeypatc
         assert (tmp_path / "uploaded").read_bytes() == snapshot.read_bytes()
 
 
-def test_offsite_arguments_reach_the_program_unchanged(back_up):
-    code, status, _count = back_up(offsite_command=["cp", "{path}", "{directory}/{name} $HOME;{a,b}"])
+def test_offsite_arguments_reach_the_program_unchanged(back_up, tmp_path):
+    code, status, _count = back_up(offsite_command=["cp", "{path}", str(tmp_path) + "/{name} $HOME;{a,b}"])
     assert code == 0
     assert Path(status["newest"]["path"] + " $HOME;{a,b}").is_file()
 
@@ -62,14 +62,14 @@ def test_offsite_arguments_reach_the_program_unchanged(back_up):
     ("command", "cause"), [(["sh", "-c", "seq 99999; exit 3", "secret"], "99999"), (["/missing", "secret"], "/missing")]
 )
 def test_failed_offsite_command_is_recorded(back_up, command, cause):
-    code, status, count = back_up(offsite_command=command)
+    code, status, count = back_up(offsite_command=[*command, "{path}"])
     assert (code, status["error"], count) == (1, None, 1)
     assert cause in status["offsite_error"][:1000]
     assert "secret" not in status["offsite_error"]
 
 
 def test_offsite_timeout_kills_child_processes(back_up, tmp_path):
-    command = ["sh", "-c", "sleep 600 & echo $! > {directory}/pid; wait"]
+    command = ["sh", "-c", f"sleep 600 & echo $! > {tmp_path}/pid; wait", "{path}"]
     assert back_up(offsite_command=command, offsite_timeout=1)[1]["offsite_error"]
     child = Path("/proc", (tmp_path / "pid").read_text().strip(), "exe")
     waiting.until("the child to end", lambda: "it runs" if child.exists() else None, waiting.DEADLINE_SECONDS)
@@ -77,7 +77,7 @@ def test_offsite_timeout_kills_child_processes(back_up, tmp_path):
 
 @pytest.mark.parametrize("name", ["ALRM", "TERM"])
 def test_interrupted_backup_records_an_error(back_up, name):
-    code, status, count = back_up(offsite_command=["sh", "-c", f"kill -{name} $PPID"])
+    code, status, count = back_up(offsite_command=["sh", "-c", f"kill -{name} $PPID", "{path}"])
     assert (code, bool(status["error"]), "deadline" in status, count) == (1, True, False, 2)
 
 
@@ -92,19 +92,12 @@ def age(tmp_path, monkeypatch):
     return program
 
 
-def test_a_mirrored_directory_has_only_encrypted_copies_within_the_retention(back_up, age, tmp_path):
-    for _time in range(3):
-        code, _status, count = back_up(recipients=["age1"], keep=2, offsite_command=["ls", "{directory}"])
-    assert (code, count) == (0, 2)
-    assert sorted(path.suffix for path in (tmp_path / "encrypted").iterdir()) == [".age", ".age", ".json", ".json"]
-
-
 @pytest.mark.parametrize("works", [True, False])
 def test_nothing_is_uploaded_without_encryption(back_up, age, tmp_path, works):
     if not works:
         age.write_text("#!/bin/sh\nexit 1\n")
     code, status, count = back_up(recipients=["age1"], offsite_command=["cp", "{path}", f"{tmp_path}/uploaded"])
-    assert (code, "offsite_error" in status, count, (tmp_path / "encrypted").exists()) == (
+    assert (code, "offsite_error" in status, count, (tmp_path / ".uploading").exists()) == (
         not works,
         not works,
         1,

@@ -80,6 +80,15 @@ def encryption_failed(machine: str, cause: str) -> Refusal:
     )
 
 
+def plain_upload(subject: str) -> Refusal:
+    """Returns the refusal of an off-site command without recipients. `subject` names the command."""
+    return Refusal(
+        codes.RECIPIENTS_MISSING,
+        f"the recipients are blank or not set, so {subject} would upload all of the cluster's data in plaintext",
+        advise("Set {} to public keys from age-keygen, or to a literal [] for plaintext.", terms.option("recipients")),
+    )
+
+
 def check_plain_backup(backups: t.Sequence[ListedBackup], snapshot: SnapshotData | None) -> Refusal | None:
     """Refuses a plain snapshot if the newest backup of its cluster is encrypted. `backups` has the newest first.
 

@@ -63,7 +63,7 @@ def parse(defined: t.Container[str], read: t.Callable[[str, t.Mapping[str, t.Any
 
 def _describe_invalid_value(name: str, raw: t.Any) -> str:
     """Returns a variable's value for an error message, or only "invalid" if the value may contain a secret."""
-    if name == clients.CLIENTS or has_private_key(str(raw)):
+    if name == clients.CLIENTS or name.endswith("offsite_command") or has_private_key(str(raw)):
         return "invalid"
     if raw in ("", None):
         return "empty"

@@ -123,18 +123,6 @@ def _check_packages_pinned(version: str, install_from: str, packages: t.Sequence
     )
 
 
-def _check_offsite_copy_encrypted(recipients: t.Sequence[str], schedule: str, command: t.Sequence[str]) -> str:
-    """Returns an error message if scheduled backups are encrypted, but the off-site command does not name that copy."""
-    if not (recipients and schedule and command):
-        return ""
-    if any("{path}" in argument or "{directory}" in argument for argument in command):
-        return ""
-    return (
-        "With etcd_cluster_backup_recipients, etcd_cluster_backup_host_offsite_command must contain {path} or "
-        "{directory}, which refer to the encrypted copy. The other backups on a host are not encrypted."
-    )
-
-
 def _check_wal_archive_has_backups(interval: int, schedule: str) -> str:
     if schedule or not interval:
         return ""
@@ -166,10 +154,6 @@ RELATIONS = (
     Relation(
         ("etcd_cluster_certificates", "etcd_cluster_renew_before_days", "etcd_cluster_certificate_days"),
         _check_renewal_period,
-    ),
-    Relation(
-        tuple(f"etcd_cluster_backup_{name}" for name in ("recipients", "schedule", "host_offsite_command")),
-        _check_offsite_copy_encrypted,
     ),
     Relation(("etcd_cluster_backup_wal_interval", "etcd_cluster_backup_schedule"), _check_wal_archive_has_backups),
     Relation(("etcd_cluster_restore_until", "etcd_cluster_restore_revision"), _check_one_target),

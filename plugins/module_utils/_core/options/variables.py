@@ -8,7 +8,7 @@ from __future__ import annotations
 import enum
 import typing as t
 
-from . import age_keys, checks, clients, etcd_settings, key_selection
+from . import age_keys, checks, clients, etcd_settings, key_selection, offsite_command
 from . import converters as types
 from .checks import absolute_path, between, count, matching, optional
 from .converters import boolean, integer, list_of, optional_text, text
@@ -210,8 +210,13 @@ _DECLARED = (
     Variable("accept", list_of(types.lower_case), checks.refusal_code, Use.CHANGE, per_run=True),
     Variable("packages", list_of(text), matching(r"\S+", "the name of a package, without spaces")),
     Variable("certificate_names", list_of(types.address), checks.certificate_name),
-    Variable("backup_offsite_command", types.command, use=Use.BACKUP),
-    Variable("backup_host_offsite_command", types.command, use=Use.SCHEDULE, derived_from=("backup_offsite_command",)),
+    Variable("backup_offsite_command", offsite_command.convert, use=Use.BACKUP),
+    Variable(
+        "backup_host_offsite_command",
+        offsite_command.convert,
+        use=Use.SCHEDULE,
+        derived_from=("backup_offsite_command",),
+    ),
     Variable("settings", etcd_settings.convert),
     Variable("unit_settings", types.dictionary),
     Variable("reboot_options", types.dictionary, checks.reboot_options, Use.REBOOT, per_run=True),

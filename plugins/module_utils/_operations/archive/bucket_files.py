@@ -17,11 +17,13 @@ from ..._core.refusals.refusal import Refusal
 from ..backup.catalog import identify_backup
 from ..backup.snapshot_records import SUFFIX
 from ..backup.verification import path_error
-from .directory import ENCRYPTED, IncrementPath
+from .directory import IncrementPath
 
 _MAY_BE_SNAPSHOT = re.compile(r"\.db|snap", re.IGNORECASE)
 # A named backup may be in a directory with a large tree below it, such as a home directory.
 _LEVELS_BELOW_BACKUP = 3
+# Releases up to 0.7.0 kept encrypted copies in this subdirectory, which copies of a host's directory still have.
+_ENCRYPTED = "encrypted"
 _LABEL = re.compile(r"[0-9a-f]{1,16}(-\S+)?")
 
 
@@ -65,11 +67,11 @@ class BucketFiles:
         own = os.path.dirname(backup)
         self.add_tree(own, _LEVELS_BELOW_BACKUP)
         unreadable = list(self.unreadable)
-        is_nested = os.path.basename(own) == ENCRYPTED
+        is_nested = os.path.basename(own) == _ENCRYPTED
         parent = os.path.dirname(os.path.dirname(own) if is_nested else own)
         for directory in self._add_directory(parent):
             self._add_directory(directory)
-            self._add_directory(os.path.join(directory, ENCRYPTED))
+            self._add_directory(os.path.join(directory, _ENCRYPTED))
         # Those directories may belong to other users.
         self.unreadable = unreadable
         return self

@@ -3,8 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finds and deletes increments, the files with the WAL entries that were archived after a backup.
 
-A host keeps them in its backup directory itself, so that `{directory}` and `{name}` in an off-site command mean the
-same as for a backup. A command that mirrored a subdirectory would delete the off-site backups.
+A host keeps them in its backup directory, beside the backups that they continue.
 """
 
 from __future__ import annotations
@@ -17,9 +16,6 @@ import typing as t
 from ..._core.archive.increments import Name, parse_name
 from ..._core.backup.names import short_name
 from ..host.atomic import remove
-
-# The subdirectory with the encrypted copies, which a command may mirror.
-ENCRYPTED = "encrypted"
 
 
 class IncrementPath(t.NamedTuple):
@@ -56,8 +52,7 @@ def backups_by_short_name(file_names: t.Iterable[str]) -> dict[str, str]:
 def remove_orphans(directory: str, spared_backup: str = "") -> None:
     """Deletes the increments whose backup is gone, except those of the file `spared_backup`. Raises OSError."""
     kept = backups_by_short_name([*os.listdir(directory), os.path.basename(spared_backup)])
-    for place in (directory, os.path.join(directory, ENCRYPTED)):
-        remove(*(path for name, path in find_increments(place) if name.backup not in kept))
+    remove(*(path for name, path in find_increments(directory) if name.backup not in kept))
 
 
 @contextlib.contextmanager

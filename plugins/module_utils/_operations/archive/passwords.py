@@ -33,17 +33,13 @@ def is_public_write(entry: Fields, backed_up: int) -> bool:
     return False
 
 
-def remove_with_passwords(directory: str, only: t.Container[str] | None = None) -> list[str]:
-    """Deletes the increments in a directory that have a password, and returns a warning for each.
-
-    With `only`, it considers just the files with these names.
-    """
+def remove_with_passwords(directory: str, names: t.Container[str]) -> list[str]:
+    """Deletes those of the named increments that have a password, and returns a warning for each."""
     warnings = []
     hashes_passwords = functools.lru_cache(maxsize=None)(_hashes_passwords)
     backups = backups_by_short_name(os.listdir(directory))
     for name, path in find_increments(directory):
-        is_wanted = only is None or name.text in only
-        if not is_wanted or hashes_passwords(os.path.join(directory, backups.get(name.backup, ""))):
+        if name.text not in names or hashes_passwords(os.path.join(directory, backups.get(name.backup, ""))):
             continue
         with contextlib.suppress(DamagedIncrement, Refused, FileNotFoundError), open(path, "rb") as file:
             if any(map(has_password, Increment(file, path).entries())):

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import hashlib
 import json
 import os
@@ -13,9 +12,8 @@ import typing as t
 
 from ..._core.archive.increments import parse_name
 from ..backup import age
-from ..backup.offsite import copy_file_offsite, keeps_copies
-from ..host.atomic import remove, remove_tree, rename
-from .directory import ENCRYPTED
+from ..backup.offsite import copy_file_offsite
+from ..host.atomic import remove_tree
 from .store import Store
 
 
@@ -36,47 +34,31 @@ class Destination(t.NamedTuple):
         """Whether files leave the host without encryption."""
         return bool(self.command) and not self.recipients
 
-    @property
-    def copies_directory(self) -> bool:
-        """Whether the command names no file, and so uploads all of them at once."""
-        return bool(self.command) and not any("{path}" in word or "{name}" in word for word in self.command)
 
+def upload(store: Store, name: str, destination: Destination) -> str | None:
+    """Encrypts the named file if there are recipients, and runs the off-site command. Returns its error or None.
 
-def upload(store: Store, names: t.Sequence[str], destination: Destination) -> str | None:
-    """Encrypts the named files if there are recipients, and runs the off-site command once. Returns its error or None.
-
-    Only a command that copies a whole directory can take several files. Raises Refused and OSError.
+    Raises Refused and OSError.
     """
-    with contextlib.ExitStack() as stack:
-        paths = [store.path(name) for name in names]
-        if destination.recipients:
-            directory = store.path(ENCRYPTED)
-            if not keeps_copies(destination.command):
-                # The backup job deletes its own directory, and may be running.
-                directory = store.path(f"{store.scratch}-{ENCRYPTED}")
-                remove_tree(directory)
-                stack.callback(remove_tree, directory)
-            paths = [_encrypted_copy(store, name, directory, destination.recipients) for name in names]
-        size = sum(map(os.path.getsize, paths))
-        return copy_file_offsite(destination.command, paths[-1], size, destination.timeout)
-
-
-def _encrypted_copy(store: Store, name: str, directory: str, recipients: t.Sequence[str]) -> str:
-    """Encrypts an increment or a backup into `directory`, unless it is already there. Returns the copy's path."""
-    source = store.path(name)
-    target = os.path.join(directory, f"{name}.age")
-    if os.path.exists(target):
-        return target
-    store.require_room(os.path.getsize(source))
-    if parse_name(name) is None:
-        return _encrypted_backup(source, directory, recipients)
-    os.makedirs(directory, 0o700, exist_ok=True)
-    temporary = store.path(store.scratch)
+    path = store.path(name)
+    # The backup job has its own directory, and may be running.
+    directory = store.path(f"{store.scratch}-encrypted")
+    remove_tree(directory)
     try:
-        age.encrypt(source, temporary, recipients)
-        rename(temporary, target)
+        if destination.recipients:
+            store.require_room(os.path.getsize(path))
+            encrypt = _encrypted_increment if parse_name(name) else _encrypted_backup
+            path = encrypt(path, directory, destination.recipients)
+        return copy_file_offsite(destination.command, path, os.path.getsize(path), destination.timeout)
     finally:
-        remove(temporary)
+        remove_tree(directory)
+
+
+def _encrypted_increment(path: str, directory: str, recipients: t.Sequence[str]) -> str:
+    """Stores an encrypted copy of an increment in the new `directory`. Returns the copy's path."""
+    os.mkdir(directory, 0o700)
+    target = os.path.join(directory, f"{os.path.basename(path)}.age")
+    age.encrypt(path, target, recipients)
     return target
 
 

@@ -10,6 +10,7 @@ import re
 import typing as t
 
 from ..._core.backup.backups import offsite_seconds
+from ..._core.options.offsite_command import problem_of
 from ..._core.refusals.advice import PLAYBOOK, Advice, wording
 from ..host.user_command import run_user_command
 
@@ -25,23 +26,21 @@ def copy_offsite(command: t.Sequence[str], snapshot: Snapshot, timeout: float, c
     return copy_file_offsite(command, snapshot.path, snapshot.size, timeout, context)
 
 
-def keeps_copies(command: t.Sequence[str]) -> bool:
-    """Returns whether the encrypted copies must stay on the host, because the command may mirror their directory."""
-    return any("{directory}" in word for word in command)
-
-
 def copy_file_offsite(
     command: t.Sequence[str], path: str, size: int, timeout: float, context: str = PLAYBOOK
 ) -> str | None:
-    """Runs the user's off-site command, if any, with `{path}`, `{directory}` and `{name}` filled in for this file.
+    """Runs the user's off-site command, if any, with `{path}` and `{name}` filled in for this file.
 
     Returns why the command failed, or None.
     """
     if not command:
         return None
-    directory, name = os.path.split(path)
-    placeholders = {"path": path, "directory": directory, "name": name}
-    arguments = [re.sub(r"\{(path|directory|name)\}", lambda match: placeholders[match[1]], word) for word in command]
+    # The settings of a timer may be from an earlier release.
+    problem = problem_of(command)
+    if problem:
+        return f"The command was not run. {problem}"
+    placeholders = {"path": path, "name": os.path.basename(path)}
+    arguments = [re.sub(r"\{(path|name)\}", lambda match: placeholders[match[1]], word) for word in command]
     seconds = offsite_seconds(size, timeout)
     option = wording(Advice("offsite_timeout", "etcd_cluster_backup_offsite_timeout"), context)
     return run_user_command(arguments, seconds, f"Check the destination, or raise {option}")

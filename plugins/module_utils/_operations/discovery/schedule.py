@@ -111,4 +111,7 @@ def _variables_of_job(service: str, job: str) -> dict[str, t.Any]:
     variables.update({name: config[key] for key, name in _VARIABLES[job].items() if key in config})
     if job == BACKUP:
         variables["backup_rehearse"] = bool(config.get("rehearse_with"))
+        # A saved [] would be the choice of plain uploads, which only the user can make.
+        if not config.get("recipients"):
+            variables.pop("backup_recipients", None)
     return variables

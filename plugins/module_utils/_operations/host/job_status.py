@@ -28,7 +28,6 @@ _OPTIONAL = {
     "offsite_error": str,
     "damaged_members": list,
     "etcd_version": str,
-    "exposes_directory": bool,
     "deadline": int,
     "succeeded_at": int,
     "skipped": str,

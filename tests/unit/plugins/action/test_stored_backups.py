@@ -19,8 +19,10 @@ from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
 @pytest.fixture
 def back_up(tmp_path, monkeypatch):
-    """Backs up a stored snapshot to `local`. The off-site command mirrors that directory to `remote`."""
+    """Backs up a stored snapshot to `local`. The off-site command copies the backup to `remote`."""
     (tmp_path / "local").mkdir()
+    (tmp_path / "remote").mkdir()
+    monkeypatch.setattr(etcd_backup, "written_argument", lambda task, name: task.args.get(name))
     monkeypatch.setattr(encrypted, "_encrypt", encrypt)
     monkeypatch.setattr(etcd_backup, "check_recipients", lambda _recipients: None)
     monkeypatch.setattr(
@@ -31,11 +33,11 @@ def back_up(tmp_path, monkeypatch):
 
     def run(check_mode=False, on_host=None, **options):
         action = object.__new__(etcd_backup.ActionModule)
-        action._task = SimpleNamespace(check_mode=check_mode, args=options)
+        action._task = SimpleNamespace(check_mode=check_mode, args={"recipients": [], **options})
         action._connection = None
         action.context = "module"
         action._execute_module = lambda **_arguments: {**taken, **(on_host or {})}
-        command = ["cp", "-R", "{directory}", str(tmp_path / "remote")]
+        command = ["cp", "{path}", str(tmp_path / "remote")]
         arguments = {"dest": str(tmp_path / "local"), "staging": SNAPSHOT, "recipients": [], "offsite_command": command}
         return action._back_up({**arguments, **options}, {})
 
@@ -68,10 +70,10 @@ def test_retention_applies_only_after_a_usable_backup(tmp_path, back_up, options
     assert os.path.exists(old.path) is is_kept
 
 
-@pytest.mark.parametrize("options", [{}, {"recipients": ""}])
+@pytest.mark.parametrize("options", [{"recipients": None}, {"recipients": ""}])
 def test_lost_recipients_store_nothing_after_an_encrypted_backup(tmp_path, back_up, options):
     back_up(recipients=RECIPIENTS)
     before = read_tree(tmp_path)
     with pytest.raises(etcd_backup.Refused) as refused:
-        back_up(**options)
+        back_up(offsite_command=[], **options)
     assert (refused.value.refusal.code, read_tree(tmp_path)) == ("recipients_missing", before)

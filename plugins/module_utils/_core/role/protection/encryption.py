@@ -1,12 +1,13 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Detects whether a cluster encrypts its backups, and refuses to stop encrypting unless the user asks for it."""
+"""Detects whether a cluster encrypts its backups, and refuses plaintext that the user has not asked for."""
 
 from __future__ import annotations
 
 import typing as t
 
+from ...backup.encryption import plain_upload
 from ...options.variables import RECIPIENTS
 from ...records.hosts import BackupSettings
 from ...records.snapshots import ListedBackup, Listing
@@ -172,6 +173,24 @@ def check_recipients_kept(run: Run, catalog: Catalog) -> t.Iterator[Refusal]:
         yield Refusal(RECIPIENTS_MISSING, f"{message}. New backups would not be encrypted", _NEXT_STEP)
 
 
+def check_timer_upload(run: Run) -> t.Iterator[Refusal]:
+    """Refuses a backup timer that would upload plaintext, unless the user has chosen that."""
+    if schedules_backups(run) and run.options["backup_host_offsite_command"] and lacks_recipients(run):
+        yield plain_upload(f"the off-site command of {run.host}")
+
+
+def check_controller_upload(run: Run) -> t.Iterator[Refusal]:
+    """Refuses a backup to the controller that would be uploaded in plaintext, unless the user has chosen that."""
+    # A restore must not wait for the choice, and leaves out the upload.
+    if withholds_upload(run) and not run.operation.restores:
+        yield plain_upload("etcd_cluster_backup_offsite_command")
+
+
+def withholds_upload(run: Run) -> bool:
+    """Returns whether the controller has an off-site command that must not run, for lack of recipients."""
+    return bool(run.options["backup_offsite_command"]) and lacks_recipients(run)
+
+
 def still_encrypting(run: Run) -> list[str]:
     """Returns the hosts with a scheduled, encrypted backup that the run neither reconfigures nor removes."""
     if run.operation.removes_cluster:
@@ -205,11 +224,11 @@ def due_state(run: Run, catalog: Catalog) -> str:
 
 
 def uploads_plaintext(run: Run) -> bool:
-    """Returns whether this host's timer copies plain backups off-site, although the cluster should encrypt them."""
+    """Returns whether this host's timer copies plain backups off-site, although the user has not chosen that."""
     settings = timer_settings(run)
     if not settings or settings["recipients"] or not settings["copies_offsite"]:
         return False
-    return not run.options["requests_plaintext"] and host_evidence(run) is not None
+    return not run.options["requests_plaintext"]
 
 
 def backs_up_before_moves(run: Run) -> bool:

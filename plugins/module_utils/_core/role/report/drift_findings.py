@@ -38,8 +38,8 @@ _MEMBERS_FIRST = "Repair the members and their hosts first, and run quorum.etcd.
 _NO_TLS = "etcd_cluster_tls is true, but etcd on {} accepts connections without a certificate."
 _ENABLE_ELSEWHERE = "Enable it with the tool that manages the cluster, or unset etcd_cluster_root_password."
 _RECIPIENTS_FIRST = (
-    "The cluster encrypts its backups, but etcd_cluster_backup_recipients is blank or not set. Set it to the public "
-    "keys, or to [] to turn encryption off, and run quorum.etcd.check again."
+    "The scheduled backups need etcd_cluster_backup_recipients, which is blank or not set. Set it to the public keys, "
+    "or to [] for plaintext, and run quorum.etcd.check again."
 )
 _CONSENTS = {
     codes.WOULD_LOCK_OUT_CLIENTS: "That locks out clients without an etcd user.",
@@ -153,7 +153,8 @@ def _has_lost_recipients(run: Run) -> bool:
     A playbook then refuses to write the backup timer.
     """
     is_scheduled = run.desired["jobs"][BACKUP]["calendar"]
-    return bool(is_scheduled and encryption.lacks_recipients(run) and encryption.host_evidence(run))
+    needs_recipients = run.options.get("backup_host_offsite_command") or encryption.host_evidence(run)
+    return bool(is_scheduled and encryption.lacks_recipients(run) and needs_recipients)
 
 
 def repair_step(run: Run, job: str = "") -> Text:
@@ -228,7 +229,7 @@ def _plain_upload_findings(run: Run) -> t.Iterator[Finding]:
     if not members:
         return
     hosts = ", ".join(member.host for member in members)
-    message = f"Backups should be encrypted, but the scheduled backup on {hosts} copies plaintext off-site."
+    message = f"The scheduled backup on {hosts} copies plaintext off-site, and the inventory does not ask for that."
     step = repair_step(run, BACKUP) + " Then delete the plain off-site copies."
     if not members[0].desired["jobs"][BACKUP]["calendar"]:
         step = in_order("Set etcd_cluster_backup_schedule and the off-site command.", step)

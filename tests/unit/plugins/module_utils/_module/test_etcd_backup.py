@@ -50,6 +50,7 @@ def streams(monkeypatch, tmp_path):
     (tmp_path / "backups").mkdir()
     monkeypatch.setattr(action._plaintext, "_own", lambda: tmp_path / "plaintext")
     monkeypatch.setattr(action._plaintext, "remove_leftovers", lambda: None)
+    monkeypatch.setattr(action, "written_argument", lambda task, name: task.args.get(name))
     return serve_snapshots(monkeypatch)
 
 
@@ -171,9 +172,22 @@ def test_existing_file_needs_disk_space_on_the_host(tmp_path):
 @pytest.mark.parametrize("problem", [None, "it has failed"])
 def test_stored_backup_is_copied_off_site(tmp_path, monkeypatch, problem):
     commands = fake_function(monkeypatch, offsite, "run_user_command", problem)
-    result = back_up(tmp_path, offsite_command=["upload", "{path}"], offsite_timeout=9)
+    result = back_up(tmp_path, offsite_command=["upload", "{path}"], offsite_timeout=9, recipients=[])
     assert [(call.arguments, call.seconds) for call in commands] == [(["upload", result["snapshot"]["path"]], 9)]
     assert (result.get("failed", False), revisions_in(tmp_path)) == (bool(problem), [LIVE_REVISION])
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+@pytest.mark.parametrize("options", [{}, {"recipients": None}, {"recipients": ""}])
+def test_upload_needs_recipients_or_the_choice_of_plaintext(tmp_path, options, check_mode):
+    result = back_up(tmp_path, check_mode, offsite_command=["cp", "{path}", tmp_path / "backups/up"], **options)
+    assert (result["refusal"]["code"], read_tree(tmp_path / "backups")) == ("recipients_missing", {})
+
+
+@pytest.mark.parametrize("source", ["{directory}", "/srv/backups"])
+def test_command_for_a_directory_is_refused(tmp_path, source):
+    result = back_up(tmp_path, offsite_command=["rclone", "sync", source, "offsite:"], recipients=[])
+    assert (result["failed"], '"copy", "{path}"' in result["msg"], read_tree(tmp_path / "backups")) == (True, True, {})
 
 
 @pytest.mark.option("recipients", "identity")

@@ -272,10 +272,9 @@ def test_backup_job_deletes_the_increments_after_the_archive_has_ended(host):
     assert list(host.backups.glob("*.increment")) == []
 
 
-@pytest.mark.parametrize("source", ["{path}", "{directory}/{name}", "{directory}/."])
-def test_only_encrypted_files_leave_the_host(tmp_path, monkeypatch, source):
+def test_only_encrypted_files_leave_the_host(tmp_path, monkeypatch):
     key = new_key(tmp_path / "identity.txt")
-    command = ["cp", "-R", "-t", str(tmp_path / "offsite"), source]
+    command = ["cp", "-t", str(tmp_path / "offsite"), "{path}"]
     host = ScriptedHost(tmp_path, monkeypatch, recipients=[key.recipient], offsite_command=command)
     host.offsite.rmdir()
     backup = host.back_up(exit_code=1)
@@ -285,7 +284,7 @@ def test_only_encrypted_files_leave_the_host(tmp_path, monkeypatch, source):
     host.save("e")
 
     assert [is_encrypted(str(path)) for path in host.offsite.iterdir() if path.suffix != ".json"] == [True] * 4
-    assert bool(list(host.backups.rglob("*.age"))) is ("{directory}" in source)
+    assert list(host.backups.rglob("*.age")) == []
     shutil.copy(host.backups / backup.name, backup)
     assert host.replayed(backup, key.identity) == "cde"
     assert host.collect(backup)["gap"]

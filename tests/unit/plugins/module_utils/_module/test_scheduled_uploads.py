@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module import schedul
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import encrypted
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
-from tests.support.trees import read_tree
+from tests.support.trees import read_tree, write_tree
 from tests.unit.plugins.module_utils._operations.backup.test_retention import store
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
@@ -38,8 +38,8 @@ def back_up(tmp_path, monkeypatch):
     (tmp_path / "remote").mkdir()
     monkeypatch.setattr(encrypted, "_encrypt", encrypt)
 
-    def run(age_in_days=0, source="{path}", **settings):
-        command = ["cp", "-R", source, str(tmp_path / "remote")]
+    def run(age_in_days=0, **settings):
+        command = ["cp", "{path}", str(tmp_path / "remote")]
         defaults = {"directory": str(tmp_path / "local"), "keep": 1, "keep_days": 0, "offsite_command": command}
         job = scheduled_backup.Backup({**defaults, **settings})
         monkeypatch.setattr(job, "_take_snapshot", lambda: store(tmp_path / "local", age_in_days))
@@ -60,12 +60,20 @@ def test_only_the_encrypted_copy_is_uploaded_and_only_the_plain_one_stays(tmp_pa
     assert sorted(read_tree(tmp_path / "local")) == [name, f"{name}.json"]
 
 
-def test_mirrored_directory_has_no_plaintext_and_follows_the_retention(tmp_path, back_up):
-    for age in (3, 2, 1):
-        back_up(age, "{directory}/.", recipients=RECIPIENTS, keep=2)
-    uploaded = [content for name, content in read_tree(tmp_path / "remote").items() if not name.endswith(".json")]
-    assert uploaded == [CIPHERTEXT] * 3
-    assert len(list(tmp_path.glob("local/encrypted/*.age"))) == 2
+@pytest.mark.parametrize("recipients", [[], RECIPIENTS])
+@pytest.mark.parametrize("source", ["{directory}/.", "{directory}/{name}", "/var/backups/etcd"])
+def test_command_of_an_earlier_release_for_a_directory_is_not_run(tmp_path, back_up, source, recipients):
+    result = back_up(offsite_command=["sh", "-c", f"touch {tmp_path}/remote/ran", source], recipients=recipients)
+    assert ("{path}" in result["offsite_error"], read_tree(tmp_path / "remote")) == (True, {})
+    assert os.path.exists(result["newest"]["path"])
+
+
+def test_encrypted_copies_of_an_earlier_release_are_neither_deleted_nor_uploaded(tmp_path, back_up):
+    kept = {"old.db.age": b"backup", "old.increment.age": b"increment"}
+    write_tree(tmp_path / "local/encrypted", kept)
+    back_up(recipients=RECIPIENTS)
+    assert read_tree(tmp_path / "local/encrypted") == kept
+    assert list(read_tree(tmp_path / "remote").values()) == [CIPHERTEXT]
 
 
 def test_nothing_is_uploaded_if_the_encryption_fails(tmp_path, back_up, monkeypatch):
@@ -78,7 +86,7 @@ def test_nothing_is_uploaded_if_the_encryption_fails(tmp_path, back_up, monkeypa
 
 @pytest.mark.parametrize("recipients", [[], RECIPIENTS])
 def test_failed_upload_is_reported(back_up, recipients):
-    assert back_up(offsite_command=["false"], recipients=recipients)["offsite_error"]
+    assert back_up(offsite_command=["false", "{path}"], recipients=recipients)["offsite_error"]
 
 
 @pytest.mark.parametrize(

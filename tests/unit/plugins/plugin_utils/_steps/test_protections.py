@@ -338,7 +338,7 @@ def test_a_plan_shows_the_sandbox_settings_that_the_unit_loses():
         (Run("check").discover(instance(), backup_recipients=KEYS), {"recipients": []}, True),
         (marked(Run("check", backup_schedule="daily")), {"recipients": []}, True),
         (marked(Run("check", requests_plaintext=True)), {"recipients": []}, False),
-        (Run("check"), {"recipients": []}, False),
+        (Run("check"), {"recipients": []}, True),
         (Run("check", **PROTECTED), {"recipients": [], "copies_offsite": False}, False),
         (Run("check", **PROTECTED), {}, False),
     ],
@@ -347,3 +347,40 @@ def test_check_fails_while_a_timer_uploads_plaintext(run, settings, fails):
     findings = drift_findings(with_timers(run, ["h2"], **settings).context(status=run.plan))
     expected = [("offsite_unencrypted", "failure", "n2")] if fails else []
     assert [(finding.code, finding.severity, finding.member) for finding in findings] == expected
+
+
+UPLOAD = ["cp", "{path}", "/mnt"]
+CHOICES = [({}, REFUSED), ({"backup_recipients": KEYS}, "ok"), ({"requests_plaintext": True}, "ok")]
+
+
+@pytest.mark.parametrize(("choice", "outcome"), CHOICES)
+@pytest.mark.parametrize("marker", [None, "off"])
+def test_the_controller_uploads_plaintext_only_by_choice(choice, outcome, marker):
+    run = Run("backup", backup_offsite_command=UPLOAD, **choice)
+    if marker:
+        marked(run, marker)
+    step = play("backup.take", run.context())
+    assert (identified(run).outcome, step.outcome, bool(step.calls)) == (outcome, outcome, outcome == "ok")
+
+
+@pytest.mark.parametrize(("choice", "outcome"), CHOICES)
+@pytest.mark.parametrize("entry_point", ["main", "plan", "adopt", "replace", "restore", "recover", "migrate_tls"])
+def test_a_timer_uploads_plaintext_only_by_choice(entry_point, choice, outcome):
+    run = Run(entry_point, backup_schedule="daily", backup_host_offsite_command=UPLOAD, **choice, **NO_TLS)
+    assert play("hosts.check", run.context()).outcome == outcome
+
+
+@pytest.mark.parametrize(("entry_point", "outcome"), [("main", REFUSED), ("restore", "ok"), ("restart", "ok")])
+def test_only_a_deployment_needs_the_choice_for_a_timer_that_stays_as_it_is(entry_point, outcome):
+    run = installed(Run(entry_point, backup_schedule="daily", backup_host_offsite_command=UPLOAD, **NO_TLS))
+    assert play("hosts.check", run.context()).outcome == outcome
+
+
+def test_a_timer_on_another_tools_cluster_needs_the_choice():
+    run = Run("backup").discover(instance(), backup_schedule="daily", backup_host_offsite_command=UPLOAD)
+    assert identified(run).outcome == REFUSED
+
+
+def test_a_restore_without_the_choice_keeps_its_backup_on_the_controller():
+    step = play("backup.take", Run("restore", backup_offsite_command=UPLOAD).context())
+    assert (step.outcome, step.calls[0].args["offsite_command"], len(step.warnings)) == ("ok", [], 1)

@@ -36,12 +36,6 @@ def test_the_target_of_a_replay_is_an_index_or_end(value, parsed):
     assert parse(restore_until=value).values.get("etcd_cluster_restore_until") == parsed
 
 
-@pytest.mark.parametrize(("source", "count"), [("{path}", 0), ("{directory}/", 0), ("/var/backups/etcd", 1)])
-def test_an_offsite_command_must_refer_to_the_encrypted_copy(source, count):
-    given = {"recipients": ["age1"], "schedule": "daily", "host_offsite_command": ["rsync", source, "offsite:"]}
-    assert len(validation.problems({f"etcd_cluster_backup_{name}": one for name, one in given.items()})) == count
-
-
 @pytest.mark.parametrize(
     ("refusal", "code"),
     [

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.offsite i
     [
         ("rclone --config /etc/r.conf copy {path} /mnt/new", ["rclone", "/etc/r.conf"]),
         ("/opt/s3cmd --config=/etc/s3cfg --secret_key=/secret put {path}", ["/opt/s3cmd", "/etc/s3cfg"]),
-        ("upload --config-file /a --config={directory}/b --config /{name} --config=c /d", ["upload", "/a"]),
+        ("upload --config-file /a --config={path}/b --config /{name} --config=c /d", ["upload", "/a"]),
         ("rclone --config /notfound copy {path} :s3:etcd", ["rclone"]),
         ("/usr/bin/podman run rclone --config /config/rclone.conf", ["/usr/bin/podman"]),
         ("mc --config-dir /new cp {path} --config", ["mc"]),

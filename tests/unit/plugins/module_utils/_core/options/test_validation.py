@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser import TYPES
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.relations import RELATIONS
@@ -248,14 +250,21 @@ def test_a_client_certificate_on_the_host_needs_its_key(key, count):
     assert len(problems({"etcd_cluster_host_client_cert": "/client.crt", "etcd_cluster_host_client_key": key})) == count
 
 
-@pytest.mark.parametrize(("unset", "count"), [("", 1), ("recipients", 0), ("schedule", 0), ("host_offsite_command", 0)])
-def test_an_offsite_command_must_name_the_copy_only_for_encrypted_scheduled_backups(unset, count):
-    backup = {
-        "recipients": ["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"],
-        "schedule": "daily",
-        "host_offsite_command": ["rclone", "copy", "/var/backups/etcd", "offsite:"],
-    }
-    if unset:
-        backup[unset] = ""
-    messages = problems({f"etcd_cluster_backup_{name}": value for name, value in backup.items()})
-    assert ["etcd_cluster_backup_host_offsite_command" in message for message in messages] == [True] * count
+@pytest.mark.parametrize("name", ["etcd_cluster_backup_offsite_command", "etcd_cluster_backup_host_offsite_command"])
+@pytest.mark.parametrize(
+    ("command", "replacement"),
+    [
+        ("rclone sync {directory} offsite:etcd", ["rclone", "copy", "{path}", "offsite:etcd/"]),
+        ("/bin/rclone --key SECRET sync {directory} offsite:", ["/bin/rclone", "copy", "{path}", "offsite:"]),
+        ("aws s3 sync --delete {directory} s3://b/etcd/", ["aws", "s3", "cp", "{path}", "s3://b/etcd/"]),
+        ("rsync -a --delete {directory}/ me@host:/etcd", ["rsync", "{path}", "me@host:/etcd/"]),
+        ("cp {path} {directory}/copy", ["cp", "{path}", "DESTINATION/"]),
+        ("rclone sync {directory} :s3,key=SECRET:b", ["rclone", "copy", "{path}", "DESTINATION/"]),
+        ("rclone sync /var/backups/etcd offsite: --include {name}", ["rclone", "copy", "{path}", "DESTINATION/"]),
+        ("upload SECRET", ["upload", "...", "{path}", "..."]),
+    ],
+)
+def test_an_offsite_command_for_a_directory_is_refused_with_the_one_for_a_file(name, command, replacement):
+    (message,) = problems({name: command.split()})
+    assert (name in message, json.dumps(replacement) in message, "SECRET" in message) == (True, True, False)
+    assert not problems({name: replacement})

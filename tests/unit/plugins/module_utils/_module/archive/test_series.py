@@ -40,7 +40,6 @@ def forget_version(directory, file_name):
     """Makes a file look as if release 0.6.0 had written it."""
     fields = json.loads((directory / file_name).read_text())
     del fields["etcd_version"]
-    fields.pop("exposes_directory", None)
     (directory / file_name).write_text(json.dumps(fields))
 
 
@@ -163,23 +162,22 @@ def test_encrypted_increments_keep_their_passwords(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("first_job", ["archive", "back_up"])
-@pytest.mark.parametrize("source", ["{path}", "{directory}/."])
 @pytest.mark.parametrize("earlier", ["no command", "failed encrypted uploads"])
-def test_saved_password_does_not_leave_with_other_settings(tmp_path, monkeypatch, earlier, source, first_job):
+def test_saved_password_does_not_leave_with_other_settings(tmp_path, monkeypatch, earlier, first_job):
     key = new_key(tmp_path / "identity.txt")
     command = [] if earlier == "no command" else ["false", "{path}"]
     host = ScriptedHost(tmp_path, monkeypatch, recipients=[key.recipient], offsite_command=command)
     host.back_up(exit_code=int(bool(command)))
     host.save("c", "d!", exit_code=None)
-    host.settings.update(recipients=[], offsite_command=["cp", "-R", "-t", str(host.offsite), source])
+    host.settings.update(recipients=[], offsite_command=["cp", "{path}", str(host.offsite)])
     host.backup_lag = int(first_job == "back_up")
 
     getattr(host, first_job)()
     host.save("", "e")
 
     assert (leaks(host), host.replayed(host.newest_backup)) == ([], "e")
-    # A command that gets one file at a time gets no file that was only meant for the host.
-    is_kept = (earlier, source) == ("no command", "{path}")
+    # The command gets no file that was only meant for the host.
+    is_kept = earlier == "no command"
     assert any(host.backups.glob("*04-000000000005.*.increment")) is is_kept
 
 

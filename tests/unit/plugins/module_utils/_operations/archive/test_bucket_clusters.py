@@ -229,7 +229,7 @@ def test_no_two_uploads_have_the_same_name(tmp_path, monkeypatch, is_encrypted):
     """All hosts of two clusters run their jobs twice in the same second, and then return to a machine snapshot."""
     log = tmp_path / "uploads"
     settings = {
-        "offsite_command": ["sh", "-c", 'echo "$1" >> "$0"', str(log), "{name}"],
+        "offsite_command": ["sh", "-c", 'echo "$1" >> "$0"', str(log), "{name}", "{path}"],
         "recipients": [new_key(tmp_path / "identity.txt").recipient] if is_encrypted else [],
     }
     for lineage in (Lineage(), OTHER):

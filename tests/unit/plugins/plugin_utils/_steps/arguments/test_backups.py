@@ -21,7 +21,7 @@ OPTIONS = {
     "backup_keep": 3,
     "backup_keep_days": 14,
     "backup_offsite_command": ["upload", "{path}"],
-    "backup_host_offsite_command": ["other"],
+    "backup_host_offsite_command": ["other", "{path}"],
     "backup_offsite_timeout": 55,
     "backup_recipients": ["age1first", "age1second"],
     "backup_identity": "/controller/identity",

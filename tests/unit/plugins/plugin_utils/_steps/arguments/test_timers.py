@@ -40,7 +40,7 @@ def test_schedule_and_recipients_are_checked_on_the_host():
     options = {
         "backup_schedule": "daily",
         "backup_recipients": ["age1first", "age1second"],
-        "backup_host_offsite_command": ["upload"],
+        "backup_host_offsite_command": ["upload", "{path}"],
     }
     step = record("jobs.install", foreign("backup", options).context("h2"))
     assert arguments(step, "member_preflight", "h2") == {"calendar": "daily"}
@@ -53,7 +53,11 @@ def test_schedule_and_recipients_are_checked_on_the_host():
 
 
 def test_accepted_offsite_command_is_not_checked():
-    options = {"backup_schedule": "daily", "backup_host_offsite_command": ["upload"], "accept": ["offsite_unusable"]}
+    options = {
+        "backup_schedule": "daily",
+        "backup_host_offsite_command": ["upload", "{path}"],
+        "accept": ["offsite_unusable"],
+    }
     assert record("jobs.install", foreign("backup", options).context("h2")).all("member_backups") == []
 
 

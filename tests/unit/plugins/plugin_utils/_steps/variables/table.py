@@ -282,7 +282,7 @@ ROWS = {
     ),
     "backup_offsite_command": (
         ["upload", "{path}"],
-        to.BACKUP.gets("offsite_command", ["upload", "{path}"]),
+        to.BACKUP.given(backup_recipients=RECIPIENT).gets("offsite_command", ["upload", "{path}"]),
         to.BACKUP_JOB.gets("offsite_command", ["upload", "{path}"]),
     ),
     "backup_host_offsite_command": (["upload", "{path}"], to.BACKUP_JOB.gets("offsite_command", ["upload", "{path}"])),
