@@ -182,7 +182,7 @@ class ActionModule(Action):
         outcome = self._run_on_host(arguments, task_vars)
         error = None if outcome.get("rehearsed") else outcome["msg"]
         os.makedirs(arguments["dest"], mode=0o700, exist_ok=True)
-        _warn(update_last_run(arguments["dest"], rehearsal_status(path, error)))
+        _warn(update_last_run(arguments["dest"], rehearsal_status(path, error), snapshot.peer_addresses))
         return {**outcome, **snapshot_fields, "failed": bool(error)}
 
 
@@ -205,18 +205,21 @@ def _parse_arguments(task_args: Result) -> Result:
 def _finish_backup(snapshot: Snapshot, host_result: Result, arguments: Result, context: str) -> Result:
     """Copies a fetched backup off-site, records the outcome, and applies retention unless the rehearsal failed.
 
-    Returns the task's result, which is a failure if the restore rehearsal or the off-site copy has failed.
+    Returns the task's result, which is a failure if the backup is stale, or its rehearsal or off-site copy has failed.
     """
     result = {**host_result, "snapshot": snapshot_data(snapshot), "removed": [], "diff": _backup_diff(snapshot.path)}
-    rehearsal_error = host_result["msg"] if "refusal" in host_result else None
+    failure = host_result["msg"] if "refusal" in host_result else None
+    rehearsal_error = failure if arguments.get("rehearse_with") and not host_result["rehearsed"] else None
     offsite_error = copy_offsite(arguments["offsite_command"], snapshot, arguments.get("offsite_timeout", 0), context)
     status = {"offsite_error": offsite_error, "damaged_members": host_result["damaged_members"]}
     if rehearsal_error or host_result["rehearsed"]:
         status.update(rehearsal_status(snapshot.path, rehearsal_error))
-    _warn(update_last_run(arguments["dest"], status))
+    _warn(update_last_run(arguments["dest"], status, snapshot.peer_addresses))
     problems = []
     if rehearsal_error:
         problems.append(f"Its rehearsal failed, so no old backup was removed. {rehearsal_error}")
+    elif failure:
+        problems.append(f"No old backup was removed. {failure}")
     else:
         retention = Retention(arguments.get("keep"), arguments.get("keep_days"))
         result["removed"], warnings = remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention)

@@ -830,6 +830,11 @@ backups:
           description: The age in days after which it deletes backups, or V(0).
           type: int
           returned: always
+        owner:
+          description: The peer addresses by which it finds its status file in a shared directory.
+          type: list
+          elements: str
+          returned: always
     late:
       description: Whether a backup started but recorded no result within its timeout.
       type: bool

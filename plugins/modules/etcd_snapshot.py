@@ -11,8 +11,10 @@ short_description: Take or verify a snapshot of an etcd cluster
 version_added: 0.1.0
 description:
   - Saves the keys, users and members of a cluster to a snapshot file, from which the cluster can be restored.
-  - If the cluster has quorum, the snapshot includes every write acknowledged before the task started. Otherwise, it is
-    taken from a member that still responds, and the module warns that writes may be missing.
+  - If the cluster has quorum, the snapshot includes every write acknowledged before the task started. Its keys and
+    values are compared with a snapshot of another member. If they differ, the snapshot is taken from the majority.
+  - Without quorum, or if no majority has the same data, the snapshot is saved, but marked as stale, and the task fails.
+    It removes no other snapshot. If O(dest) exists, it is saved beside that file, with the suffix C(.stale).
   - To keep load off the leader, the snapshot is taken from the most up-to-date healthy follower. The leader is only
     used if no follower can provide it.
   - The snapshot is written to O(dest) with the suffix C(.partial), and renamed once it is complete, verified and synced
@@ -41,7 +43,7 @@ options:
       - Path to the snapshot file on the host that runs the module. The parent directory must exist.
       - An existing snapshot is verified and left unchanged. To take a new snapshot on every run, use a unique path, for
         example with a timestamp, or set O(force=true).
-      - The module fails if the existing file is not a complete snapshot.
+      - The module fails if the existing file is not a complete snapshot, or with O(state=present) if it is stale.
     type: path
     required: true
   state:
@@ -67,6 +69,7 @@ options:
         are removed. The latest one is always kept, even if O(dest) is older.
       - If the cluster was rebuilt empty with the same ID, all snapshots of the old cluster and the first two of the new
         cluster are kept until you delete them.
+      - Stale snapshots are not counted.
       - Only snapshots with a C(.json) metadata file from this module are counted and removed.
       - With O(keep) or O(keep_days), C(.partial) files from interrupted runs are also removed.
     type: int
@@ -116,7 +119,7 @@ snapshot:
   description: The snapshot metadata, in which unknown values are V(null). In check mode, the whole value is V(null) if
     a snapshot would be taken.
   type: dict
-  returned: success
+  returned: on success, and for a stale snapshot
   sample:
     path: /var/backups/etcd/2026-12-18T020000Z.db
     size: 20480032
@@ -124,7 +127,7 @@ snapshot:
     revision: 980
     compacted_revision: 500
     keys: 812
-    hash: 2938743234
+    hash: null
     cluster_id: 8a8f1b6a3b2a5d1c
     cluster_version: 3.6.0
     storage_version: 3.6.0
@@ -170,8 +173,8 @@ snapshot:
       sample: 812
     hash:
       description:
-        - etcd's keyspace hash (HashKV) at this revision. V(null) if the member did not return it, and for databases
-          above 256 MiB or 150,000 key revisions, because a member applies no entries while it calculates the hash.
+        - etcd's keyspace hash (HashKV) at this revision, if an existing metadata file has it. V(null) for a new
+          snapshot, because a member applies no entries while it calculates the hash.
       type: int
       returned: always
       sample: 2938743234
@@ -235,8 +238,8 @@ snapshot:
       returned: always
       sample: "2026-12-18T02:00:00Z"
     is_stale:
-      description: Whether the snapshot may lack writes that the cluster had at that time, because its member was
-        unhealthy, had no quorum or was stopped. V(null) if neither the metadata file nor the file's name says so.
+      description: Whether the snapshot may lack writes that the cluster had at that time, because its member
+        had no quorum, was stopped or differed from another. V(null) if neither the metadata file nor its name says so.
       type: bool
       returned: always
       sample: false
@@ -259,7 +262,7 @@ removed:
   returned: success
   sample: [/var/backups/etcd/2026-12-11T020000Z.db]
 seconds:
-  description: The duration of the transfer in seconds, including the sync to disk. V(null) if no snapshot was taken.
+  description: The duration of the transfer in seconds. V(null) if no snapshot was taken.
   type: float
   returned: success
   sample: 0.412

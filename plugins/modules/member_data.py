@@ -54,10 +54,10 @@ options:
         type: list
         elements: int
         required: true
-      origin:
-        description: Also read the WAL, for RV(was_copied).
-        type: bool
-        default: false
+  origin:
+    description: Only read the WAL, for RV(was_copied).
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -72,7 +72,7 @@ damage:
 data:
   description: The directories, IDs, revisions, database size and first v2 keys. Unreadable values are V(null).
   type: dict
-  returned: unless O(keep_as), O(count_keys), O(digest) or O(remove_leftovers) is set
+  returned: unless O(keep_as), O(count_keys), O(digest), O(origin) or O(remove_leftovers) is set
 digests:
   description: The digest for each requested revision that the database has.
   type: dict
@@ -91,10 +91,14 @@ kept:
   type: list
   elements: str
   returned: when O(keep_as) is set
+problem:
+  description: Why there are no digests. Empty if there are some.
+  type: str
+  returned: when O(digest) is set
 was_copied:
   description: Whether the member has received its database from a leader. V(null) if the WAL does not show that.
   type: bool
-  returned: when O(digest) is set
+  returned: when O(origin) is set
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_data

@@ -7,20 +7,23 @@ from __future__ import annotations
 
 import typing as t
 
-from ..module_utils._core.backup.backups import HostBackups, backups_on
+from ..module_utils._core.backup.backups import HostBackups, backups_on, newest_of_cluster
 from ..module_utils._core.diagnosis.observation import Observation, Result
 from ..module_utils._core.state.finding import Finding
+from ..module_utils._core.state.peer_urls import addresses
 from ..module_utils._operations.backup.catalog import build_listing
 from ..module_utils._operations.host.job_status import controller_backups
 
 
-def all_backups(hosts: t.Iterable[Result], backup_dir: str) -> list[HostBackups]:
+def all_backups(hosts: t.Sequence[Result], backup_dir: str) -> list[HostBackups]:
     """Returns the state of the backups on each inspected host, and in `backup_dir` on the controller."""
-    newest = next((backup for backup in build_listing(backup_dir)["backups"] if not backup["replay"]), None)
+    inspected = [host["host"] for host in hosts if "host" in host]
+    newest = newest_of_cluster(build_listing(backup_dir)["backups"], inspected)
+    owner = addresses([url for host in inspected for url in host.get("peer_urls", ())])
     backups: list[HostBackups] = []
     for host in hosts:
         backups += backups_on(host)
-    return [*backups, *controller_backups(backup_dir, newest)]
+    return [*backups, *controller_backups(backup_dir, newest, owner)]
 
 
 def from_results(

@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bu
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.chain import Request
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.collect import collect
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.found_increments import FoundIncrements
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.catalog import taken_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.encrypted import NO_IDENTITY, Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import read_last_run
@@ -67,7 +68,7 @@ class ArchivingHost:
     def back_up(self, exit_code: int = 0) -> Path:
         """Runs the backup job, asserts its exit code, and returns the path of the off-site copy."""
         assert scheduled_jobs.main([self.config("backup")]) == exit_code
-        return self.newest_backup
+        return self.offsite / Path(taken_backups(str(self.backups))[0].path).name
 
     def archive(self, exit_code: int | None = 0) -> dict[str, Any]:
         """Runs the archive job, asserts its exit code if one is given, and returns its status."""

@@ -71,7 +71,8 @@ WRITTEN = {
     "member_backups": {"changed": False, "backups": [], "file": None, "problem": ""},
     "member_backups described": {"changed": False, "snapshot": None},
     "member_data count_keys": {"changed": False, "key_count": 0},
-    "member_data digest": {"changed": False, "digests": {}, "damage": "", "was_copied": None},
+    "member_data digest": {"changed": False, "digests": {}, "damage": "", "problem": ""},
+    "member_data origin": {"changed": False, "was_copied": None},
     "member_data keep_as": {"changed": False, "kept": [], "diff": {}},
     "member_data remove_leftovers": {"changed": False, "disks": [], "diff": {}},
     "member_service dependents_recorded": {"changed": False},
@@ -117,7 +118,7 @@ def _recorded_results(module):
 def variant(args):
     """Returns the `state`, or else the name of the option that decides which keys a call's result has, or ""."""
     return args.get("state") or next(
-        (option for option in ("digest", "keep_as", "remove_leftovers") if args.get(option)), ""
+        (option for option in ("digest", "origin", "keep_as", "remove_leftovers") if args.get(option)), ""
     )
 
 

@@ -58,3 +58,6 @@ testbed Member attribute stop parameter timeout: *longer_wait
 testbed Member attribute wait_end parameter timeout: *longer_wait
 testbed Member attribute wait_peer parameter timeout: *longer_wait
 testbed Member attribute wait_ready parameter timeout: *longer_wait
+role etcd_cluster variable etcd_cluster_backup_keep:
+  default: null
+  reason: The default deleted good backups on the controller. A host still keeps at least 7.

@@ -27,6 +27,8 @@ def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     result = {"rehearsed": False, "damaged_members": [], **_take_snapshot(params, path, check_mode)}
     if check_mode:
         return result
+    # The action plugin stores a stale snapshot before it fails the task with the refusal.
+    result.pop("failed", None)
     if params["rehearse_with"]:
         if params["data_dir"]:
             # The rehearsal was part of taking the snapshot.

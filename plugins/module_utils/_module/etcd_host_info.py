@@ -393,8 +393,8 @@ def _expiring_certificates(params: t.Mapping[str, t.Any]) -> list[Result]:
 
 def _backup_job_status(run: Runner, timer: str, directory: str) -> Result | None:
     """Returns the status and settings of the scheduled backup, or None if its timer file does not exist."""
-    status = _job_status(run, timer, directory)
     settings = backup_settings(timer)
+    status = _job_status(run, timer, directory, settings["owner"] if settings else ())
     if status and settings:
         status["settings"] = settings
     return status
@@ -408,11 +408,11 @@ def _job_status_with_unit(run: Runner, timer: str, directory: str) -> Result | N
     return {**status, "unit": os.path.basename(timer).rpartition(".")[0]}
 
 
-def _job_status(run: Runner, timer: str, directory: str) -> Result | None:
+def _job_status(run: Runner, timer: str, directory: str, owner: t.Sequence[str] = ()) -> Result | None:
     """Returns the state of a systemd timer and the result of its last run, or None if its file does not exist."""
     if not os.path.exists(timer):
         return None
     # Only hosts with a timer need it.
     from .._operations.host.job_status import find_schedule  # pylint: disable=import-outside-toplevel
 
-    return find_schedule(run, timer, directory)
+    return find_schedule(run, timer, directory, owner=owner)

@@ -6,21 +6,25 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import typing as t
 
+from .._core.backup.snapshot_refusals import without_quorum
 from .._core.backup.snapshots import Retention, Snapshot
+from .._core.refusals.refusal import Refusal
 from .._core.state.model import hex_id
-from .._operations.backup.backups import remove_outdated, staged_replacement
+from .._operations.backup.backups import remove_outdated
 from .._operations.backup.snapshot import SnapshotResult, take_snapshot
 from .._operations.backup.snapshot_input import open_snapshot
-from .._operations.backup.snapshot_records import record_warnings, snapshot_data, write_record
+from .._operations.backup.snapshot_records import record_warnings, snapshot_data
 from .._operations.backup.verification import path_error, read_snapshot
 from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.exceptions import Refused
 from .._operations.host.atomic import flush
 from .._operations.restore.rehearsal import rehearse
 from .arguments import connection_of
-from .results import Result
+from .results import Result, failure_result
 
 
 def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
@@ -47,7 +51,9 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         warnings = record_warnings(snapshot or path)
     if not check_mode and not download:
         _flush_existing(path)
-    retention = Retention(params["keep"], params["keep_days"])
+    refusal = download.refusal if download else _refusal_of_stale(params, snapshot)
+    retention = Retention() if refusal else Retention(params["keep"], params["keep_days"])
+    saved_path = snapshot.path if snapshot and download else path
     cluster_id, revision = _cluster_id_and_revision(snapshot, download)
     removed, retention_warnings = remove_outdated(path, cluster_id, revision, retention, check_mode)
     damaged_members = []
@@ -55,14 +61,18 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         damaged_members = list(download.damaged)
         warnings = [*download.warnings, *warnings]
     paths_before = [path, *removed] if exists else removed
+    failure = {"failed": True, **failure_result(Refused(refusal))} if refusal else {}
+    if saved_path != path:
+        warnings.append(f"{path} is unchanged. The stale snapshot was saved as {saved_path}.")
     return {
+        **failure,
         "changed": bool(download or removed),
-        "snapshot": snapshot_data(snapshot._replace(path=path)) if snapshot else None,
+        "snapshot": snapshot_data(snapshot._replace(path=saved_path)) if snapshot else None,
         "rehearsed": rehearsed,
         "damaged_members": damaged_members,
         "removed": removed,
         **_speed_data(download),
-        "diff": {"before": _sorted_lines(paths_before), "after": _sorted_lines([path])},
+        "diff": {"before": _sorted_lines(paths_before), "after": _sorted_lines({path, saved_path})},
         "warnings": [*warnings, *retention_warnings],
     }
 
@@ -78,16 +88,16 @@ def _flush_existing(path: str) -> None:
 def _download_snapshot(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> SnapshotResult:
     """Saves a snapshot of the cluster at `path`, and rehearses its restore if `rehearse_with` is set."""
     with EndpointPool(connection_of(params)) as pool:
-        if check_mode or not params["rehearse_with"]:
-            return take_snapshot(pool, path, params["stall_timeout"], check_mode)
         # The file at `path` may be the last good backup, so it is replaced only after the rehearsal.
-        with staged_replacement(path) as candidate:
-            download = take_snapshot(pool, candidate, params["stall_timeout"], check_mode)
-            snapshot = t.cast(Snapshot, download.snapshot)
-            rehearse(snapshot, params["rehearse_with"])
-            snapshot = snapshot._replace(path=path)
-            write_record(snapshot)
-    return download._replace(snapshot=snapshot)
+        test = functools.partial(rehearse, binary=params["rehearse_with"]) if params["rehearse_with"] else None
+        return take_snapshot(pool, path, params["stall_timeout"], check_mode, test)
+
+
+def _refusal_of_stale(params: t.Mapping[str, t.Any], existing: Snapshot | None) -> Refusal | None:
+    """Refuses a stale snapshot of an earlier run, so that repeating a failed task does not make it pass."""
+    if existing and existing.is_stale and params["state"] == "present":
+        return without_quorum()
+    return None
 
 
 def _cluster_id_and_revision(

@@ -18,7 +18,7 @@ from .._client.endpoint import Connection
 from .._client.errors import EtcdError
 from .._core.refusals.advice import PLAYBOOK, wording
 from .._operations.cluster.exceptions import Refused
-from .._operations.host.job_status import read_last_run, update_last_run
+from .._operations.host.job_status import Owner, read_last_run, update_last_run
 
 Settings = t.Mapping[str, t.Any]
 
@@ -41,6 +41,11 @@ def read_settings(path: str) -> Settings:
     """Reads a job's settings from a JSON file that may have comment lines."""
     with open(path, encoding="utf-8") as file:
         return t.cast(Settings, json.loads("".join(line for line in file if not line.startswith("#"))))
+
+
+def owner_of(settings: Settings) -> Owner:
+    """Returns the owner of a job's status file. Only a backup has one, because the other jobs have their own directory."""
+    return t.cast(Owner, settings.get("owner", ()))
 
 
 class Job:
@@ -73,7 +78,7 @@ class Job:
         """Does the work, saves its result or error in the status file, and returns the exit code."""
         output = ""
         with contextlib.suppress(Refused):
-            self.previous = read_last_run(self.settings["directory"])
+            self.previous = read_last_run(self.settings["directory"], owner_of(self.settings))
         # On a frequent schedule, the deadline of a killed run is replaced before it passes.
         if "deadline" in self.previous:
             self._update_status({"error": "The job was killed. Check the log of its service."})
@@ -106,7 +111,7 @@ class Job:
         self._update_status({"deadline": int(time.time()) + seconds})
 
     def _update_status(self, changes: Settings) -> None:
-        self.warnings += update_last_run(self.settings["directory"], changes)
+        self.warnings += update_last_run(self.settings["directory"], changes, owner_of(self.settings))
 
 
 @contextlib.contextmanager

@@ -16,7 +16,6 @@ from .._operations.host.disks import find_disks, remove_leftovers
 _DIGEST = {
     "compacted": {"type": "int", "required": True},
     "revisions": {"type": "list", "elements": "int", "required": True},
-    "origin": {"type": "bool", "default": False},
 }
 
 
@@ -45,6 +44,7 @@ def main() -> None:
             "count_keys": {"type": "bool", "default": False},
             "remove_leftovers": {"type": "bool", "default": False},
             "digest": {"type": "dict", "options": _DIGEST},
+            "origin": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
@@ -57,8 +57,9 @@ def main() -> None:
         module.exit_json(changed=False, key_count=stored_key_count(database_path(data_dir)))
     if params["digest"]:
         digest = digest_data(data_dir, params["digest"]["compacted"], params["digest"]["revisions"])
-        is_copy = was_copied(data_dir, wal_dir) if params["digest"]["origin"] else None
-        module.exit_json(changed=False, **digest, was_copied=is_copy)
+        module.exit_json(changed=False, **digest)
+    if params["origin"]:
+        module.exit_json(changed=False, was_copied=was_copied(data_dir, wal_dir))
     if not params["keep_as"]:
         revisions = [*revisions_set_aside(data_dir), *past_revisions(params["backup_dir"], params["revision_file"])]
         module.exit_json(changed=False, data={**describe_data(data_dir, wal_dir), "past_revisions": revisions})

@@ -100,6 +100,8 @@ def _stage_snapshot(params: Params, pool: EndpointPool) -> Result:
     staging = params["staging"]
     remove_abandoned(staging)
     taken = take_snapshot(pool, staging, params["stall_timeout"], check_mode=False)
+    if taken.refusal:
+        raise Refused(taken.refusal)
     snapshot = t.cast(Snapshot, taken.snapshot)
     give_to_owner(staging, os.path.dirname(staging))
     return {"snapshot": snapshot_data(snapshot), "staged_size": snapshot.size, "warnings": list(taken.warnings)}

@@ -34,7 +34,7 @@ from .._operations.cluster.exceptions import Refused
 from .._operations.data.data_dir import inspect_data_dir, wal_directory
 from .._operations.data.database_file import database_path
 from .._operations.host.job_status import read_last_run, update_last_run
-from .job import Job, JobError, Settings, error_text, job_connection, read_settings
+from .job import Job, JobError, Settings, error_text, job_connection, owner_of, read_settings
 
 # Every run compiles what it imports, and few of them start a series or take a backup.
 # pylint: disable=import-outside-toplevel
@@ -104,7 +104,7 @@ class Archive(Job):
     def _backup_status(self) -> Settings | None:
         """Returns the status of the backup job, or None unless its newest backup exists and is of this cluster."""
         try:
-            status = read_last_run(self.store.directory)
+            status = read_last_run(self.store.directory, owner_of(self.backup_settings))
         except Refused:
             return None
         newest = status["newest"] or {}
@@ -331,7 +331,9 @@ class Archive(Job):
         backup = self._backup_status()
         # The status has a deadline until the backup job has finished.
         if backup and os.path.basename(backup["newest"]["path"]) == uploaded and "deadline" not in backup:
-            self.warnings += update_last_run(self.store.directory, {"offsite_error": None})
+            self.warnings += update_last_run(
+                self.store.directory, {"offsite_error": None}, owner_of(self.backup_settings)
+            )
 
     def _record_progress(self, state: State) -> None:
         """Adds `saved_until`, `uploaded_until` and `succeeded_at` to the job's result, unless the archive has a gap."""

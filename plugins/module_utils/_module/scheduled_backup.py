@@ -11,7 +11,7 @@ import typing as t
 
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.names import HOST, taker_name
-from .._core.backup.snapshots import Retention, Snapshot
+from .._core.backup.snapshots import Snapshot, host_retention
 from .._core.state.model import hex_id
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .._operations.archive.directory import lock_directory, remove_orphans
@@ -23,10 +23,11 @@ from .._operations.backup.backups import (
     staging_path,
     store_snapshot,
 )
+from .._operations.backup.catalog import taken_backups
 from .._operations.backup.encrypted import store_encrypted
 from .._operations.backup.offsite import copy_offsite
 from .._operations.backup.snapshot import take_snapshot
-from .._operations.backup.snapshot_records import snapshot_data
+from .._operations.backup.snapshot_records import remove_snapshot, snapshot_data
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe
@@ -60,9 +61,12 @@ class Backup(Job):
         """Takes a backup, rehearses its restore, copies it off-site and applies retention. Returns the log line."""
         self.settings = {**_DEFAULTS, **self.settings}
         snapshot = self._take_snapshot()
-        self.result.update(newest=snapshot_data(snapshot))
+        if not snapshot.is_stale:
+            self.result.update(newest=snapshot_data(snapshot))
         self.result.update(self._rehearse(snapshot))
         self.result["offsite_error"] = self._copy_offsite(snapshot)
+        if snapshot.is_stale:
+            return ""
         self._apply_retention(snapshot)
         # The archive has yet to copy the writes since this backup from the increments of the previous one.
         previous_backup = self.previous.get("newest") or {}
@@ -72,7 +76,7 @@ class Backup(Job):
     def _apply_retention(self, snapshot: Snapshot) -> None:
         """Deletes the outdated backups beside a new snapshot, unless its restore rehearsal has failed."""
         if not self.result["rehearsal_error"]:
-            retention = Retention(self.settings["keep"], self.settings["keep_days"] or None)
+            retention = host_retention(self.settings["keep"], self.settings["keep_days"] or None)
             self.warnings += remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention).warnings
 
     def _copy_offsite(self, snapshot: Snapshot) -> str | None:
@@ -105,12 +109,19 @@ class Backup(Job):
         self.warnings += download.warnings
         self.result["damaged_members"] = list(download.damaged)
         snapshot = self._store(t.cast(Snapshot, download.snapshot))
+        if download.refusal:
+            self.result["error"] = error_text(Refused(download.refusal))
         self.result["etcd_version"] = " and ".join(sorted(set(cluster.versions)))
         return snapshot
 
     def _store(self, snapshot: Snapshot) -> Snapshot:
         """Gives a new snapshot its name, which also has this host's member and the state of its WAL archive."""
         directory = self.settings["directory"]
+        # Nothing is pruned during an outage, so its identical snapshots would fill the disk.
+        for backup in taken_backups(directory):
+            if snapshot.is_stale and backup.record.is_stale and backup.record.sha256 == snapshot.sha256:
+                remove_snapshot(snapshot.path)
+                return snapshot._replace(path=backup.path, taken_at=backup.record.taken_at)
         member_id = inspect_data_dir(self.settings["data_dir"], self.settings["wal_dir"]).member_id
         taker = taker_name(HOST, hex_id(member_id) if member_id else location_digest(directory))
         archive = self.settings["archive"]

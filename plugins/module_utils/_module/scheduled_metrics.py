@@ -23,7 +23,7 @@ from .._operations.host.atomic import replace_file
 from .._operations.host.file_facts import read_bytes
 from .._operations.host.job_status import find_schedule
 from .._operations.host.programs import run_program
-from .job import Job, Settings, error_text, job_connection, read_settings
+from .job import Job, Settings, error_text, job_connection, owner_of, read_settings
 
 _TIME_LIMIT_SECONDS = 300
 
@@ -66,7 +66,8 @@ class Metrics(Job):
 def _job_status(timer: str, config: str) -> Settings:
     """Returns the state of a job's timer and its last result, or an `error` if its files cannot be read."""
     try:
-        return find_schedule(run_program, timer, read_settings(config)["directory"])
+        settings = read_settings(config)
+        return find_schedule(run_program, timer, settings["directory"], owner=owner_of(settings))
     except (OSError, ValueError, KeyError) as error:
         return {"error": error_text(error), "active": False, "late": False}
 

@@ -5,11 +5,15 @@
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 
+from ...module_utils._core.diagnosis.copies import digests_match
 from ...module_utils._core.diagnosis.observation import Copy
 from .._step import Call, Step
 from .change import data_paths
+
+_ATTEMPTS = 3
 
 
 def _read_member_data(step: Step, host: str, **args: t.Any) -> dict[str, t.Any]:
@@ -19,22 +23,40 @@ def _read_member_data(step: Step, host: str, **args: t.Any) -> dict[str, t.Any]:
 def read_digests(step: Step, hosts: t.Sequence[str], revision: int | None = None) -> dict[str, Copy]:
     """Returns digests of each host's keys at `revision`. A host whose database cannot be read has no digests.
 
-    Without `revision`, any two hosts get a digest at the last revision that both have, and the result also says
-    whether each database was copied from another member.
+    Without `revision`, any two hosts get a digest at the last revision that both have. The hosts take turns, so that
+    only one member's disk is busy.
     """
-    databases = [_read_member_data(step, host).get("data", {}) for host in hosts]
-    if revision is None:
-        revisions = sorted({database["revision"] for database in databases if database.get("revision")})
-    else:
-        revisions = [revision]
-    request = {
-        "compacted": max((database.get("compacted_revision") or 0 for database in databases), default=0),
-        "revisions": revisions,
-        "origin": revision is None,
+    copies: dict[str, Copy] = {}
+    previous_compaction = None
+    for _attempt in range(_ATTEMPTS):
+        databases = [_read_member_data(step, host).get("data", {}) for host in hosts]
+        compacted = max((database.get("compacted_revision") or 0 for database in databases), default=0)
+        # Only a compaction is a reason to try again.
+        if compacted == previous_compaction:
+            break
+        previous_compaction = compacted
+        if revision is None:
+            revisions = sorted({database["revision"] for database in databases if database.get("revision")})
+        else:
+            revisions = [revision]
+        request = {"compacted": compacted, "revisions": revisions}
+        copies = {host: _copy_from_result(_read_member_data(step, host, digest=request)) for host in hosts}
+        if all(copy.digests or copy.damage for copy in copies.values()):
+            break
+    return copies
+
+
+def compare(step: Step, hosts: t.Sequence[str]) -> dict[str, Copy]:
+    """Returns digests of each host's keys and, if they differ, whether each database was copied from a leader."""
+    copies = read_digests(step, hosts)
+    if all(digests_match(first, second) for first, second in itertools.combinations(copies.values(), 2)):
+        return copies
+    return {
+        host: copy._replace(was_copied=_read_member_data(step, host, origin=True).get("was_copied"))
+        for host, copy in copies.items()
     }
-    return {host: _copy_from_result(_read_member_data(step, host, digest=request)) for host in hosts}
 
 
 def _copy_from_result(result: t.Mapping[str, t.Any]) -> Copy:
     digests = {int(revision): digest for revision, digest in result.get("digests", {}).items()}
-    return Copy(digests, result.get("damage", ""), result.get("was_copied"))
+    return Copy(digests, result.get("damage", ""), problem=result.get("problem", result.get("msg", "")))

@@ -49,10 +49,10 @@ def _query_cluster(step: Step, host: str = "") -> Result:
 def _diagnose(step: Step, observed: Observation) -> Diagnosis:
     """Returns the diagnosis of the cluster, after a dry run of the plan of each playbook that it recommends.
 
-    Also compares the members' databases if etcd has reported a difference.
+    Also compares the members' databases, for `check` or if etcd has reported a difference.
     """
     member_names = {member.host: member.name for member in hosts_to_compare(observed)}
-    copies_by_host = copies.read_digests(step, list(member_names))
+    copies_by_host = copies.compare(step, list(member_names))
     observed = replace(observed, copies={member_names[host]: copy for host, copy in copies_by_host.items()})
     return offers.verified_diagnosis(step.run, observed, _planners(step))
 
@@ -111,7 +111,8 @@ def check(step: Step) -> Result:
     if clusters_text(run):
         return {**_findings_result(run, identity_findings(run, {})), "failed": True, "msg": clusters_text(run)}
     observed = _observe(run, run.status, [*drift_findings(run), *client_findings(run)])
-    observed = replace(observed, handshakes=[host.handshakes for host in run.everywhere if host.handshakes])
+    handshakes = [host.handshakes for host in run.everywhere if host.handshakes]
+    observed = replace(observed, handshakes=handshakes, compares_data=run.options["check_hashes"] is not False)
     findings = _diagnose(step, observed).findings
     text = check_text(observed, findings)
     if any(finding.severity == FAILURE for finding in findings):

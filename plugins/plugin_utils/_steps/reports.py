@@ -11,12 +11,11 @@ import typing as t
 
 from ...filter.prometheus_targets import prometheus_targets
 from ...module_utils._core.records.cluster import Membership, StatusData
-from ...module_utils._core.refusals.advice import PLAYBOOK
 from ...module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ...module_utils._core.role.identity.identity_report import clusters_text
 from ...module_utils._core.role.report import changes
 from ...module_utils._core.role.report.evidence import query_options
-from ...module_utils._core.role.report.hashing import reason_not_to_hash
+from ...module_utils._core.role.report.hashing import needs_hashes
 from ...module_utils._core.role.report.summary import known_state, summary, summary_text
 from ...module_utils._core.role.run import cluster_checks
 from ...module_utils._core.role.run.group import desired_members
@@ -41,9 +40,13 @@ def query(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def compare(step: Step) -> Result:
-    """Compares the members with the group, and their data with each other."""
+    """Compares the members with the group, and their revisions with each other. A later task reports any error."""
     step.when(not clusters_text(step.run), "the group has one cluster")
-    return _query_with_hashes_if_safe(step)
+    args = {**query_options(step.run, step.host), "desired_members": desired_members(step.run)}
+    status = step.call(Call("etcd_cluster_info", args, required=False))
+    if "concerns" in status and needs_hashes(step.run, t.cast(StatusData, status)):
+        status = step.call(Call("etcd_cluster_info", {**args, "hash": True}, required=False))
+    return without_failure(status)
 
 
 @reads(EACH_HOST)
@@ -108,28 +111,3 @@ def summarize(step: Step) -> Result:
         **changes.history_after_summary(run),
         "ansible_stats": stats,
     }
-
-
-def _query_with_hashes_if_safe(step: Step) -> Result:
-    """Returns the result of etcd_cluster_info, with hashes only if that is safe. A later task reports any error."""
-    status = _query_members(step, with_hashes=False)
-    check_hashes = step.run.options["check_hashes"]
-    if check_hashes is False or "concerns" not in status or status["quorum"]["voters"] < 2:
-        return status
-    # Before 3.4, etcd does not report the size in use.
-    size = max(member["db_size_in_use"] or member["db_size"] or 0 for member in status["members"])
-    reason = reason_not_to_hash(t.cast(StatusData, status), size, is_required=bool(check_hashes))
-    if reason is None:
-        return _query_members(step, with_hashes=True)
-    return {
-        **status,
-        "concerns": [*status["concerns"], {"code": reason.code, "message": reason.text(PLAYBOOK)}],
-        "findings": [*status["findings"], reason.data(PLAYBOOK)],
-    }
-
-
-def _query_members(step: Step, with_hashes: bool) -> Result:
-    """Returns the result of etcd_cluster_info for the inventory's members. An error does not fail the task."""
-    desired = desired_members(step.run)
-    args = {**query_options(step.run, step.host), "desired_members": desired, "hash": with_hashes}
-    return without_failure(step.call(Call("etcd_cluster_info", args, required=False)))

@@ -134,7 +134,7 @@ etcd_cluster_backup_before_change: true
 etcd_cluster_backup_schedule: ""
 etcd_cluster_backup_wal_interval: 0
 etcd_cluster_backup_host_dir: "/var/backups/{{ etcd_cluster_service }}"
-etcd_cluster_backup_keep: 7
+etcd_cluster_backup_keep: null
 etcd_cluster_backup_keep_days: 0
 etcd_cluster_backup_rehearse: false
 etcd_cluster_backup_offsite_command: []

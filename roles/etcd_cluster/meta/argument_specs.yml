@@ -451,10 +451,11 @@ argument_specs:
         default: "/var/backups/{{ etcd_cluster_service }}"
       etcd_cluster_backup_keep:
         description:
-          - Number of backups to keep on the controller and on each host.
-          - Older ones are deleted once a new one is complete.
+          - Number of backups to keep on the controller and on each host. By default, the controller keeps all, and a
+            host 7 and those of the last hour.
+          - A host also keeps the first backup of each of that many days, up to 7.
         type: int
-        default: 7
+        default: null
       etcd_cluster_backup_keep_days:
         description:
           - Maximum backup age in days, or V(0) for no limit. The newest backup is always kept.
@@ -608,8 +609,9 @@ argument_specs:
       <<: *options
       etcd_cluster_check_hashes:
         description:
-          - Whether to compare the members' key-value hashes. Writes through a member wait while it hashes. V(auto)
-            hashes up to 16 MiB, V(true) any size, and V(false) compares only the revisions.
+          - Whether to compare digests of the members' keys and values. V(false) compares only the revisions.
+          - If the run cannot read a member's database, etcd hashes it, which pauses writes. V(auto) allows that up to 16
+            MiB, and V(true) at any size.
         type: raw
         default: auto
         version_added: 0.2.0

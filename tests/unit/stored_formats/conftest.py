@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_snapshot, scheduled_backup, scheduled_jobs
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot as snapshot_operation
 
-from tests.unit.plugins.module_utils._operations.backup.test_snapshot import KeyspaceHash, blobs
+from tests.unit.plugins.module_utils._operations.backup.test_snapshot import blobs
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, ScriptedEndpoint
 
 
@@ -47,7 +47,6 @@ def connections(monkeypatch, snapshot):
         return ScriptedCluster(voters=3).pool()
 
     monkeypatch.setattr(ScriptedEndpoint, "snapshot", lambda *_: blobs(database))
-    monkeypatch.setattr(ScriptedEndpoint, "hash_kv", lambda _, revision: KeyspaceHash(2, 77, revision, -1))
     monkeypatch.setattr(snapshot_operation, "lists_v2_keys", lambda *_arguments: False)
     monkeypatch.setattr(scheduled_backup, "EndpointPool", pool)
     monkeypatch.setattr(etcd_snapshot, "EndpointPool", pool)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ..output.lines import wrap
+from ..records.snapshots import ListedBackup
 from ..refusals import terms
 from ..refusals.advice import advise
 from ..state.finding import Finding
@@ -156,6 +157,17 @@ def backups_on(host_info: t.Mapping[str, t.Any]) -> t.Iterator[HostBackups]:
     # The timer stops with its member, and a stopped member is reported separately.
     is_on = status["active"] or not host["running"]
     yield backups_from_status(host["name"], status)._replace(is_on=is_on, is_late=status["late"])
+
+
+def newest_of_cluster(
+    listed: t.Iterable[ListedBackup], hosts: t.Sequence[t.Mapping[str, t.Any]]
+) -> ListedBackup | None:
+    """Returns the first of the backups that was taken from the cluster on these hosts. New hosts can use any backup."""
+    members = [host for host in hosts if host.get("data_dir", {}).get("member_id")]
+    for backup in listed:
+        if not backup["replay"] and not (members and all(_is_of_other_cluster(backup, host) for host in members)):
+            return backup
+    return None
 
 
 def _is_of_other_cluster(snapshot: t.Mapping[str, t.Any], host: t.Mapping[str, t.Any]) -> bool:

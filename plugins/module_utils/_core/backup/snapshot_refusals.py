@@ -42,6 +42,26 @@ def no_intact_copy(failures: str) -> Refusal:
     )
 
 
+def without_quorum() -> Refusal:
+    """Returns the failure of a backup that was saved, although no quorum has confirmed it."""
+    return Refusal(
+        codes.NO_QUORUM,
+        "the snapshot is marked as stale: no quorum has confirmed it, so it may lack acknowledged writes",
+        "Keep the earlier backups. When the cluster has a quorum, take another one"
+        + Advice(" (with etcd_snapshot, use force: true).", "."),
+    )
+
+
+def without_majority(members: str) -> Refusal:
+    """Returns the failure of a backup that was saved, although `members` have different data."""
+    return Refusal(
+        codes.SNAPSHOT_DAMAGED,
+        f"the snapshot is marked as stale: the data of {members} differs, and no majority agrees",
+        "Keep the earlier backups. Start any stopped member, repair the wrong one as described in "
+        "docs/guides/troubleshooting.md#members-with-different-data, and take another backup.",
+    )
+
+
 def unusable_path(path: str, reason: str) -> Refusal:
     return Refusal(codes.PATH_UNUSABLE, f"{path} cannot be used: {reason}", "Fix the problem, then run this again.")
 

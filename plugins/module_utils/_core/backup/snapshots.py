@@ -11,19 +11,22 @@ from ..refusals import refusal as codes
 from ..refusals.preconditions import check_single_cluster
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
+from ..state.peer_urls import addresses
 from ..state.projection import without_nospace
-from ..state.quorum import applied_index, is_healthy, quorum_of, unhealthy_reason
+from ..state.quorum import applied_index, is_healthy, quorum_of
 
 SECONDS_PER_DAY = 86400
+DEFAULT_HOST_KEEP = 7
+_RECENT_SECONDS = 3600
 
 
 class Snapshot(t.NamedTuple):
     """The metadata of a verified snapshot file. Unknown values are None.
 
     `sha256` covers the whole file. `keys` counts every revision of a key. `hash` is etcd's KV hash at `revision`,
-    compacted up to `compacted_revision`. `member` names the source member. `taken_at` is a timestamp such as
+    which only some records have. `member` names the source member. `taken_at` is a timestamp such as
     2026-12-18T02:00:00Z. `key_count` is the number of keys that a client would read, if they were counted.
-    `is_stale` says that no quorum has confirmed that the data was current at that time.
+    `is_stale` says that no quorum has confirmed that the data was current and correct at that time.
     """
 
     path: str
@@ -43,15 +46,12 @@ class Snapshot(t.NamedTuple):
     key_count: int | None = None
     is_stale: bool | None = None
 
-
-class Source(t.NamedTuple):
-    """A member that can provide a snapshot. `warning` is set if its data may be incomplete."""
-
-    member: Member
-    warning: str = ""
+    @property
+    def peer_addresses(self) -> frozenset[str]:
+        return addresses([url for member in self.members or () for url in member.peer_urls])
 
 
-def snapshot_sources(cluster: Cluster) -> tuple[Source, ...] | Refusal:
+def snapshot_sources(cluster: Cluster) -> tuple[Member, ...] | Refusal:
     """Returns the members to request a snapshot from, in order of preference.
 
     Healthy followers come first, by applied index, and then the leader, because a snapshot loads the disk. Unhealthy
@@ -72,7 +72,7 @@ def snapshot_sources(cluster: Cluster) -> tuple[Source, ...] | Refusal:
         ),
     )
     if responding:
-        return tuple(Source(voter, _stale_data_warning(cluster, voter)) for voter in responding)
+        return tuple(responding)
     quorum = quorum_of(cluster)
     return Refusal(
         codes.NO_QUORUM,
@@ -82,18 +82,11 @@ def snapshot_sources(cluster: Cluster) -> tuple[Source, ...] | Refusal:
     )
 
 
-def _stale_data_warning(cluster: Cluster, voter: Member) -> str:
-    """Returns the warning for a snapshot from an unhealthy member, or an empty string if the member is healthy."""
-    reason = unhealthy_reason(cluster, voter)
-    if not reason:
-        return ""
-    return f"{voter.label} {reason}, so the snapshot may lack writes that other members have"
-
-
 class StoredSnapshot(t.NamedTuple):
     """A stored snapshot, as described by its metadata file. `age` is in seconds; `revision` is None if unknown.
 
-    `written` is the file's modification time, which orders snapshots taken in the same second.
+    `written` is the file's modification time, which orders snapshots taken in the same second. `day` numbers the UTC
+    days.
     """
 
     path: str
@@ -101,13 +94,28 @@ class StoredSnapshot(t.NamedTuple):
     age: float
     revision: int | None = None
     written: float = 0.0
+    day: int = 0
+    is_stale: bool = False
 
 
 class Retention(t.NamedTuple):
-    """The number of snapshots to keep, including the newest, and their maximum age. None means no limit."""
+    """The number of snapshots to keep, including the newest, and their maximum age. None means no limit.
+
+    Beyond `keep`, the first snapshot stays for each of the last `daily` days that have one, as does any snapshot
+    that is younger than `min_age` seconds.
+    """
 
     keep: int | None = None
     days: float | None = None
+    daily: int = 0
+    min_age: float = 0
+
+
+def host_retention(keep: int | None, days: float | None) -> Retention:
+    """Returns the retention of scheduled backups, in which frequent or extra ones cannot displace all earlier ones."""
+    if keep is None:
+        return Retention(DEFAULT_HOST_KEEP, days, daily=DEFAULT_HOST_KEEP, min_age=_RECENT_SECONDS)
+    return Retention(keep, days, daily=min(keep, DEFAULT_HOST_KEEP))
 
 
 def expired_snapshots(
@@ -120,16 +128,13 @@ def expired_snapshots(
 
     `current` is the snapshot that was just taken or verified; if it is in `stored`, the age there applies. It is always
     retained, as are the newest snapshot, snapshots of other or unknown clusters, and snapshots from before a rebuild.
+    If it is stale, nothing expires.
     `diverged` takes the paths of an older and a newer snapshot and returns whether their contents conflict.
     """
-    if current.cluster_id == "":
+    if current.cluster_id == "" or any(snapshot.is_stale for snapshot in stored if snapshot.path == current.path):
         return ()
     newest_first = _cluster_snapshots(stored, current)
-    expired = [
-        snapshot
-        for rank, snapshot in enumerate(newest_first[1:], start=2)
-        if snapshot.path != current.path and _exceeds_retention(snapshot, rank, retention)
-    ]
+    expired = [snapshot for snapshot in _beyond_retention(newest_first, retention) if snapshot.path != current.path]
     if not expired:
         return ()
     protected = set(_protected_by_rebuild(newest_first, diverged))
@@ -147,11 +152,19 @@ def _cluster_snapshots(stored: t.Sequence[StoredSnapshot], current: StoredSnapsh
     )
 
 
-def _exceeds_retention(snapshot: StoredSnapshot, rank: int, retention: Retention) -> bool:
-    """Returns whether a snapshot is beyond the number to keep, or too old. The newest snapshot has the `rank` 1."""
-    if retention.keep is not None and rank > retention.keep:
-        return True
-    return retention.days is not None and snapshot.age > retention.days * SECONDS_PER_DAY
+def _beyond_retention(newest_first: t.Sequence[StoredSnapshot], retention: Retention) -> t.Iterator[StoredSnapshot]:
+    """Yields the snapshots that are too old, or that enough newer ones have displaced. A stale one displaces none."""
+    first_by_day = {snapshot.day: snapshot for snapshot in newest_first if not snapshot.is_stale}
+    daily = list(first_by_day.values())[: retention.daily]
+    newer_count = 0
+    for snapshot in newest_first:
+        is_too_old = retention.days is not None and snapshot.age > retention.days * SECONDS_PER_DAY
+        is_displaced = retention.keep is not None and newer_count >= retention.keep
+        is_spared = snapshot in daily or 0 <= snapshot.age < retention.min_age
+        if newer_count and (is_too_old or (is_displaced and not is_spared)):
+            yield snapshot
+        if not snapshot.is_stale:
+            newer_count += 1
 
 
 def _protected_by_rebuild(

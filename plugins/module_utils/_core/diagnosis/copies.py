@@ -1,13 +1,13 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares the databases of all members, running or stopped, after etcd has reported a difference."""
+"""Compares the databases of the members by their digests."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..health.consistency import DIFFERS, sides_text, undecided_difference
+from ..health.consistency import DIFFERS, not_compared, sides_text, undecided_difference
 from ..health.sides import founding_member_ids, group_into_sides, wrong_copies
 from ..refusals.advice import Text
 from ..state.finding import Finding
@@ -40,15 +40,34 @@ class Disagreement(t.NamedTuple):
 
 
 def hosts_to_compare(observation: Observation) -> list[MemberHost]:
-    """Returns the hosts whose databases should be compared; empty unless there is a sign of a difference."""
-    # The comparison reads every database.
-    if not _has_sign_of_difference(observation):
-        return []
-    return [host for host in observation.hosts if host.data["state"] == DATA and observation.member_of(host)]
+    """Returns the hosts whose databases should be compared. Stopped members count only after a sign of a difference."""
+    hosts = [host for host in observation.hosts if host.data["state"] == DATA and observation.member_of(host)]
+    if _has_sign_of_difference(observation):
+        return hosts
+    responding = [host for host in hosts if observation.responds(host)]
+    return responding if observation.compares_data and len(responding) > 1 else []
+
+
+def uncompared_members(observation: Observation) -> t.Iterator[Finding]:
+    """Yields a finding if a requested comparison has left out a member that responds. The others have their own."""
+    responding = [member["id"] for member in observation.cluster.get("members", ()) if member.get("reachable")]
+    if not observation.compares_data or len(responding) < 2 or "hash" in observation.cluster:
+        return
+    hosts = {host.data["member_id"]: host.name for host in observation.hosts}
+    reasons = []
+    for member in observation.members:
+        copy = observation.copies.get(hosts.get(member["id"], ""))
+        if member["id"] in responding and member["id"] not in hosts:
+            reasons.append(f"{member['name']}: the run has not found its data on a host")
+        elif copy and not (copy.digests or copy.damage):
+            reasons.append(f"{member['name']}: {copy.problem}")
+    if reasons:
+        finding = not_compared("a database was not read", "Correct that, and run this again on the whole group.")
+        yield finding._replace(evidence=tuple(reasons))
 
 
 def _has_sign_of_difference(observation: Observation) -> bool:
-    """Returns whether a hash check, a CORRUPT alarm or a member's exit suggests that the databases differ."""
+    """Returns whether a comparison, a CORRUPT alarm or a member's exit suggests that the databases differ."""
     reported = [concern["code"] for concern in observation.cluster.get("concerns", ())]
     if DIFFERS in reported or "hash_failed" in reported or observation.is_corrupt:
         return True

@@ -17,6 +17,7 @@ from ..state.finding import FAILURE, Finding
 from ..state.model import STALLING_DISKS
 from . import clocks, membership, network, repairs, symptoms
 from .certificates import expiring_certificates, has_disputed_dates, unusable_certificates
+from .copies import uncompared_members
 from .disputed_votes import disputed_votes
 from .known_faults import known_faults
 from .members import member_findings
@@ -130,6 +131,7 @@ def _other_findings(
     findings += (
         finding for finding in observation.others if not (has_expired and finding.code == "client_certificate_missing")
     )
+    findings += uncompared_members(observation)
     findings += known_faults(observation)
     return findings
 

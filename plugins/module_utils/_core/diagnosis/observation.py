@@ -66,12 +66,14 @@ class Uninspected(t.NamedTuple):
 class Copy(t.NamedTuple):
     """A member's copy of the database, with its digests by revision.
 
-    `was_copied` says whether the member has received it from a leader, and is None if that is unknown.
+    `was_copied` says whether the member has received it from a leader, and is None if that is unknown. `problem` says
+    why there are no digests.
     """
 
     digests: t.Mapping[int, str]
     damage: str = ""
     was_copied: bool | None = None
+    problem: str = ""
 
 
 @dataclass(frozen=True)
@@ -93,6 +95,8 @@ class Observation:
     skipped: t.Sequence[str] = ()
     # Each member's database by member name, if the databases were compared.
     copies: t.Mapping[str, Copy] = field(default_factory=dict)
+    # Whether to compare them even without a sign of a difference.
+    compares_data: bool = False
     # The refusal of each suggested playbook run that would fail.
     objections: Objections = field(default_factory=dict)
     # The results of etcd_served_certificate.

@@ -183,8 +183,8 @@ def persistent_directory(value: t.Any) -> str:
 
 
 def optional(check: Check) -> Check:
-    """Returns a check that accepts an empty string, and passes any other value to `check`."""
-    return lambda value: "" if value == "" else check(value)
+    """Returns a check that accepts an empty string and None, and passes any other value to `check`."""
+    return lambda value: "" if value in ("", None) else check(value)
 
 
 def refusal_code(value: t.Any) -> str:

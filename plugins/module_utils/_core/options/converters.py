@@ -82,6 +82,10 @@ def integer(value: t.Any) -> int:
     return int(match[1])
 
 
+def optional_integer(value: t.Any) -> int | None:
+    return None if value in (None, "") else integer(value)
+
+
 def size(value: t.Any) -> int:
     """Converts a whole number, or a size with a unit such as `8GiB`, to a number of bytes."""
     if _INTEGER.fullmatch(text(value)):

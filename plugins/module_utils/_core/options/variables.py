@@ -130,7 +130,7 @@ _DECLARED = (
     Variable("ca_days", integer, checks.days),
     Variable("certificate_days", integer, checks.days),
     Variable("renew_before_days", integer, count("days", 0), Use.QUERY),
-    Variable("backup_keep", integer, count("backups", 1), Use.BACKUP),
+    Variable("backup_keep", types.optional_integer, optional(count("backups", 1)), Use.BACKUP),
     Variable("backup_keep_days", integer, count("days", 0), Use.BACKUP),
     Variable("request_timeout", integer, count("seconds", 1), Use.QUERY, per_run=True),
     Variable("wait_timeout", integer, count("seconds", 1), Use.LEASE | Use.CHANGE, per_run=True),

@@ -117,7 +117,7 @@ class InstallationData(t.TypedDict):
 class BackupOptions(t.TypedDict):
     """The options of etcd_backup for a backup to the controller."""
 
-    keep: int
+    keep: int | None
     keep_days: int
     src: str
     rehearse_with: str

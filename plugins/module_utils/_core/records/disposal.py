@@ -30,10 +30,11 @@ class StoredData(t.TypedDict):
 
 
 class Digests(t.TypedDict):
-    """The digests of a database's keys, by revision. `damage` says why the keys cannot be read."""
+    """The digests of a database's keys, by revision. `problem` says why there are none, and `damage` where."""
 
     digests: dict[str, str]
     damage: str
+    problem: str
 
 
 class Disposal(t.TypedDict):

@@ -117,6 +117,7 @@ class BackupSettings(t.TypedDict):
     rehearses: bool
     keep: int
     keep_days: int
+    owner: list[str]
 
 
 class Timer(t.TypedDict):

@@ -91,7 +91,7 @@ class Variables(t.TypedDict):
     recover_database_only: bool
     restore_skip_hash_check: bool
     renew_before_days: int
-    backup_keep: int
+    backup_keep: int | None
     backup_keep_days: int
     backup_wal_interval: int
     backup_offsite_timeout: int

@@ -67,6 +67,25 @@ class Page:
                 raise DamagedPage(f"the elements of page {self.number} overlap")
             yield element
 
+    def last_key(self) -> bytes:
+        """Returns the last key of a leaf page; empty if it has none. Raises DamagedPage."""
+        return _leaf_element(self, self.count - 1).key if self.count else b""
+
+    def packed(self, key_size: int) -> bytes:
+        """Returns the keys and values of a leaf page in one piece, as they are stored.
+
+        The result is empty unless all keys have this size and a value, and follow each other without gaps.
+        """
+        header_size = _LEAF.size
+        header = _PAGE.size
+        start = end = header + self.count * header_size
+        for _flags, offset, size, value_size in _LEAF.iter_unpack(self.content[header:start]):
+            if header + offset != end or size != key_size or not value_size:
+                return b""
+            end += size + value_size
+            header += header_size
+        return self.content[start:end]
+
     def children(self) -> t.Iterator[Child]:
         """Yields the children of a branch page. Raises DamagedPage."""
         end = _PAGE.size + self.count * _BRANCH.size
@@ -111,10 +130,7 @@ class Database:
             return None
         number = _bucket_root(value)
         if not number:
-            page = _inline_page(value)
-            if not page.count:
-                return None
-            return _leaf_element(page, page.count - 1).key
+            return _inline_page(value).last_key() or None
         for _depth in range(_MAX_DEPTH):
             is_leaf, count, overflow = self._header(number)
             if is_leaf:

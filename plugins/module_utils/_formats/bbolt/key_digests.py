@@ -21,10 +21,11 @@ T = t.TypeVar("T")
 Record = t.Tuple[bytes, bytes]
 
 _MAIN_REVISION_SIZE = 8
+_PUT_SIZE = 17
 _TOMBSTONE_SIZE = 18
 _MAX_DEPTH = 64
 # A part must be read between two commits, which are usually 100 ms apart.
-_PART_BYTES = 256 * 1024
+_PART_BYTES = 1024 * 1024
 _ATTEMPTS = 200
 
 
@@ -50,14 +51,27 @@ def key_digests(read_at: ReadAt, compacted: int, revisions: t.Iterable[int]) -> 
     digests = {}
     start = 0
     for revision in sorted(revisions):
-        for revision_key, record in read_records(read_at, start, revision):
-            is_deletion = len(revision_key) == _TOMBSTONE_SIZE
-            is_outdated = is_deletion or (newest_by_key and newest_by_key.get(_key_hash(record), b"") > revision_key)
-            if not (is_outdated and _main_revision(revision_key) <= compacted):
-                digest.update(revision_key + record)
+        end = _key_after(revision)
+        for after, leaf in _read_leaves(read_at, _key_after(start), end):
+            content = leaf.packed(_PUT_SIZE)
+            may_be_outdated = newest_by_key and _main_revision(content) <= compacted
+            if content[:_PUT_SIZE] > after and leaf.last_key() < end and not may_be_outdated:
+                # The same bytes as below, several times faster.
+                digest.update(content)
+                continue
+            for revision_key, record in _records_between(leaf, after, end):
+                is_deletion = len(revision_key) == _TOMBSTONE_SIZE
+                is_outdated = is_deletion or newest_by_key.get(_key_hash(record), b"") > revision_key
+                if not (is_outdated and _main_revision(revision_key) <= compacted):
+                    digest.update(revision_key + record)
         digests[revision] = digest.hexdigest()
         start = revision
     return digests
+
+
+def _key_after(revision: int) -> bytes:
+    """Returns a key that sorts between the records of a revision and those of the next."""
+    return revision.to_bytes(_MAIN_REVISION_SIZE, "big") + b"\xff"
 
 
 def _main_revision(revision_key: bytes) -> int:
@@ -75,16 +89,31 @@ def _key_hash(record: bytes) -> int:
 
 def read_records(read_at: ReadAt, start: int, last: int) -> t.Iterator[Record]:
     """Yields the revision key and the KeyValue message of each write after the revision `start`, up to `last`."""
-    after, end = (revision.to_bytes(_MAIN_REVISION_SIZE, "big") + b"\xff" for revision in (start, last))
+    end = _key_after(last)
+    for after, leaf in _read_leaves(read_at, _key_after(start), end):
+        yield from _records_between(leaf, after, end)
+
+
+def _records_between(leaf: Page, after: bytes, end: bytes) -> t.Iterator[Record]:
+    previous = b""
+    for _flags, revision_key, record in leaf.elements():
+        if revision_key <= previous:
+            raise DamagedPage(f"the keys of page {leaf.number} are out of order")
+        previous = revision_key
+        # A restore that bumps the revision writes an empty record.
+        if record and after < revision_key < end:
+            yield revision_key, record
+
+
+def _read_leaves(read_at: ReadAt, after: bytes, end: bytes) -> t.Iterator[tuple[bytes, Page]]:
+    """Yields the leaves between two revision keys, each with the key after which its records have not been read yet."""
     while after < end:
-        part = read_between_commits(read_at, functools.partial(_Keys.part, after=after))
+        part = read_between_commits(read_at, functools.partial(_Keys.part, after=after, end=end))
         if not part:
             return
-        for revision_key, record in part:
-            # A restore that bumps the revision writes an empty record.
-            if record and revision_key < end:
-                yield revision_key, record
-        after, _record = part[-1]
+        for last_key, leaf in part:
+            yield after, leaf
+            after = last_key
 
 
 def read_between_commits(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
@@ -109,23 +138,24 @@ def read_between_commits(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
 class _Keys(Database):
     """A database whose `key` bucket can be read in small parts."""
 
-    def part(self, after: bytes) -> list[Record]:
-        """Returns the next few pages of records after the revision key `after`; empty at the end of the bucket."""
+    def part(self, after: bytes, end: bytes) -> list[tuple[bytes, Page]]:
+        """Returns the next few leaves after the revision key `after` with their last keys; empty after the last."""
         root = self._root_of(b"key")
         if not root:
             return []
         size = 0
-        records: list[Record] = []
+        leaves = []
         for leaf in self._leaves_from(root, after, 0):
-            for _flags, revision_key, record in leaf.elements():
-                if records and revision_key <= records[-1][0]:
-                    raise DamagedPage(f"the keys of page {leaf.number} are out of order")
-                if revision_key > after:
-                    records.append((revision_key, record))
+            last_key = leaf.last_key()
+            if last_key > after:
+                leaves.append((last_key, leaf))
+                after = last_key
+            elif leaves:
+                raise DamagedPage(f"the keys of page {leaf.number} are out of order")
             size += len(leaf.content)
-            if records and size >= _PART_BYTES:
+            if leaves and (size >= _PART_BYTES or after >= end):
                 break
-        return records
+        return leaves
 
     def _leaves_from(self, page: Page, position: bytes, depth: int) -> t.Iterator[Page]:
         """Yields the leaves below a page in order, starting with the one that would hold the key `position`."""

@@ -226,7 +226,15 @@ def _find_expired(newest: StoredSnapshot, retention: Retention) -> tuple[tuple[s
     """
     now = time.time()
     stored = [
-        StoredSnapshot(path, record.cluster_id or "", now - taken, record.revision, written)
+        StoredSnapshot(
+            path,
+            record.cluster_id or "",
+            now - taken,
+            record.revision,
+            written,
+            day=taken // SECONDS_PER_DAY,
+            is_stale=bool(record.is_stale),
+        )
         for path, record, taken, written in catalog.taken_backups(os.path.dirname(newest.path))
     ]
     is_mismatched = functools.lru_cache(maxsize=None)(differs_from_record)

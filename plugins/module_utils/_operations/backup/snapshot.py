@@ -1,53 +1,47 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Streams a snapshot from a member and writes it to a file atomically."""
+"""Takes a snapshot that two members agree on, and writes it to a file atomically."""
 
 from __future__ import annotations
 
 import contextlib
 import errno
 import fcntl
-import hashlib
 import os
-import time
 import typing as t
-from concurrent.futures import Future, ThreadPoolExecutor
 
-from ..._client import errors, rpcs
 from ..._client.errors import EtcdError
 from ..._client.gateway.http_endpoints import lists_v2_keys
-from ..._client.transport import call_error
-from ..._core.backup.snapshot_refusals import no_intact_copy, unusable_path
-from ..._core.backup.snapshots import Snapshot, Source, snapshot_sources
+from ..._core.backup.agreement import Sample, Verdict, judge
+from ..._core.backup.snapshot_refusals import no_intact_copy, unusable_path, without_majority, without_quorum
+from ..._core.backup.snapshots import Snapshot, snapshot_sources
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster, Member, hex_id
 from ..._core.state.versions import may_have_v2_keys
+from ..._formats.bbolt.key_digests import key_digests
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
 from ..host.atomic import rename
 from .disk_space import require_disk_space
+from .download import Download, Target, download
 from .snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
-from .verification import CHECKSUM_BYTES, DamagedDatabase, path_error, verify_contents
+from .verification import DamagedDatabase, path_error, verify_contents
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
 
-# A member applies no entries while it hashes its keys (server/storage/mvcc kvstore.go hashByRev locks the read
-# transaction, which blocks commits). Each limit is about 0.1 s, because the snapshot has just filled the page cache.
-_MAX_HASHED_BYTES = 256 * 1024 * 1024
-_MAX_HASHED_KEYS = 150_000
-# These do not indicate a fault: the revision was compacted, or the gateway has no HashKV (before etcd 3.5.2).
-_HASH_UNAVAILABLE = (errors.COMPACTED_REVISION, errors.UNIMPLEMENTED, errors.TRANSPORT_UNAVAILABLE)
-
-_CHUNK_BYTES = 1024 * 1024
+_STALE_SUFFIX = ".stale"
+# How often a comparison starts again after a compaction.
+_MAX_RESTARTS = 2
 
 
 class SnapshotResult(t.NamedTuple):
     """A new snapshot, None in check mode, and how long its transfer took.
 
-    `damaged` names the members that were skipped because their database failed verification.
+    `damaged` names the members whose database has failed verification. `refusal` says why the snapshot is stale: it
+    is saved, but the backup has failed.
     """
 
     cluster: Cluster
@@ -55,99 +49,175 @@ class SnapshotResult(t.NamedTuple):
     seconds: float = 0.0
     warnings: tuple[str, ...] = ()
     damaged: tuple[str, ...] = ()
+    refusal: Refusal | None = None
 
 
-def take_snapshot(pool: EndpointPool, path: str, idle_timeout: float, check_mode: bool) -> SnapshotResult:
-    """Writes a snapshot to `path`, replacing any existing file. Raises Refused, EtcdError.
+def take_snapshot(
+    pool: EndpointPool,
+    path: str,
+    idle_timeout: float,
+    check_mode: bool,
+    test: t.Callable[[Snapshot], None] | None = None,
+) -> SnapshotResult:
+    """Writes a snapshot to `path`, after `test` has passed. Raises Refused, EtcdError.
 
-    `idle_timeout` is the number of seconds for which a member may send no data.
+    An existing file is replaced, but not by a stale snapshot, which is saved beside it. `idle_timeout` is the number
+    of seconds for which a member may send no data.
     """
     require_replaceable(path)
     cluster = observe(pool)
     sources = snapshot_sources(cluster)
     if isinstance(sources, Refusal):
         raise Refused(sources)
+    partial_path = path + PARTIAL_SUFFIX
     try:
         _require_writable(path)
         require_disk_space(path, max(status.db_size for status in cluster.statuses))
         if check_mode:
-            return SnapshotResult(cluster, None)
-        with partial_file(path + PARTIAL_SUFFIX) as descriptor:
-            taken = _take_from_any_member(pool, cluster, sources, _Target(path, descriptor, idle_timeout))
+            return SnapshotResult(cluster, None, refusal=None if cluster.has_quorum else without_quorum())
+        with partial_file(partial_path) as descriptor:
+            taken = _Search(pool, cluster, Target(path, descriptor, idle_timeout)).run(sources)
+            snapshot = t.cast(Snapshot, taken.snapshot)
+            if test:
+                test(snapshot._replace(path=partial_path))
             # Write the record before the rename, so that a killed run never leaves a snapshot without one.
-            write_record(t.cast(Snapshot, taken.snapshot))
-            rename(path + PARTIAL_SUFFIX, path)
+            write_record(snapshot)
+            rename(partial_path, snapshot.path)
             return taken
     except OSError as error:
         raise path_error(path, error) from error
 
 
-class _Target(t.NamedTuple):
-    """The destination of a snapshot stream: the final path, the open partial file and the idle timeout in seconds."""
+class _Search:
+    """Looks for a member whose snapshot is intact, and agrees with that of another member.
 
-    path: str
-    descriptor: int
-    idle_timeout: float
+    Each snapshot replaces the previous one in the partial file, so the comparison needs no further disk space. etcd's
+    own hash is no alternative, because it pauses writes.
+    """
 
+    def __init__(self, pool: EndpointPool, cluster: Cluster, target: Target) -> None:
+        self._pool = pool
+        self._cluster = cluster
+        self._target = target
+        # The snapshot in the partial file, by its member.
+        self._received: dict[Member, tuple[Download, Snapshot]] = {}
+        self._failures: dict[Member, EtcdError] = {}
+        self._damaged: list[Member] = []
+        self._warnings: list[str] = []
 
-def _take_from_any_member(
-    pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], target: _Target
-) -> SnapshotResult:
-    """Tries each member in turn until one provides an intact snapshot."""
-    failures: list[EtcdError] = []
-    damaged: list[Member] = []
-    warnings: list[str] = []
-    for source in sources:
-        endpoint = t.cast("Endpoint", pool.member(source.member.member_id))
-        began = time.monotonic()
-        taken_at = time_text(time.time())
+    def run(self, sources: t.Sequence[Member]) -> SnapshotResult:
+        """Leaves a verified snapshot in the partial file, preferably from the first of `sources`."""
+        verdict = Verdict([], [], is_confirmed=False)
+        # Without quorum, the members have not applied the same entries.
+        if self._cluster.has_quorum and len(sources) > 1:
+            verdict = self._compare([sources[1], sources[0], *sources[2:]])
+        for member in dict.fromkeys([*verdict.agreeing, *sources]):
+            if member in self._failures or member in self._damaged:
+                continue
+            with self._noting_faults_of(member):
+                received, snapshot = self._received.get(member) or self._download(member)
+                os.fsync(self._target.descriptor)
+                return self._result(member, received, snapshot, verdict)
+        if self._damaged:
+            raise Refused(no_intact_copy("; ".join(self._warnings)))
+        raise next(iter(self._failures.values()))
+
+    def _compare(self, pending: list[Member]) -> Verdict:
+        """Reads the members' snapshots in turn, until the latest is confirmed or no member is left."""
+        samples: list[Sample] = []
+        restarts = 0
+        while pending and not judge(samples, len(self._cluster.voters)).is_confirmed:
+            member = pending.pop(0)
+            with self._noting_faults_of(member):
+                _received, snapshot = self._download(member)
+                sample = _sample(member, snapshot, self._target.descriptor, samples)
+                if samples and sample.compacted > samples[0].compacted:
+                    if restarts == _MAX_RESTARTS:
+                        self._warnings.append("etcd has compacted its history during each comparison")
+                        break
+                    restarts += 1
+                    pending[:0] = [earlier.member for earlier in samples]
+                    samples.clear()
+                samples.append(sample)
+        return judge(samples, len(self._cluster.voters))
+
+    def _download(self, member: Member) -> tuple[Download, Snapshot]:
+        """Replaces the content of the partial file with a member's snapshot, and verifies it."""
+        self._received.clear()
+        received = download(self._endpoint(member), self._target, self._cluster.has_quorum)
+        self._received[member] = (
+            received,
+            verify_contents(self._target.path, self._target.descriptor, received.checksum),
+        )
+        return self._received[member]
+
+    def _endpoint(self, member: Member) -> Endpoint:
+        return t.cast("Endpoint", self._pool.member(member.member_id))
+
+    @contextlib.contextmanager
+    def _noting_faults_of(self, member: Member) -> t.Iterator[None]:
+        """Ends the block if the member's stream fails or its database is damaged, and excludes that member."""
         try:
-            if cluster.has_quorum:
-                # Blocks until this member has applied all previously acknowledged writes.
-                endpoint.member_list(linearizable=True)
-            checksum = _receive(endpoint, target)
-            seconds = time.monotonic() - began
-            verified = _sync_and_verify(target, checksum)
+            yield
         except DamagedDatabase as error:
-            damaged.append(source.member)
-            warnings.append(f"{source.member.label} has a damaged database ({error.problem})")
-            continue
+            # A local write error takes precedence, so that it is not blamed on the member.
+            os.fsync(self._target.descriptor)
+            self._damaged.append(member)
+            self._warnings.append(
+                f"{member.label} has a damaged database ({error.problem}). It may not survive a restart, so check its "
+                "disk and replace it (quorum.etcd.replace)"
+            )
         except EtcdError as error:
-            failures.append(error)
-            warnings.append(f"{source.member.label} did not provide a snapshot: {error}")
-            continue
-        warnings += [
-            f"The snapshot was taken from {source.member.label} instead of {member.label}. Check the disk of "
-            f"{member.label} and replace that member (quorum.etcd.replace); it may not survive a restart."
-            for member in damaged
-        ]
+            self._failures[member] = error
+            self._warnings.append(f"{member.label} did not provide a snapshot: {error}")
+
+    def _result(self, member: Member, received: Download, verified: Snapshot, verdict: Verdict) -> SnapshotResult:
+        """Describes the verified snapshot of a member, with what the comparison has shown about it."""
+        path = self._target.path
+        is_confirmed = verdict.is_confirmed and member in verdict.agreeing
+        is_stale = not self._cluster.has_quorum or bool(verdict.differing and not is_confirmed)
+        if is_stale and os.path.lexists(path):
+            path += _STALE_SUFFIX
+            require_replaceable(path)
+        refusal = None
+        warnings = [*self._warnings, _v2_warning(self._pool, self._cluster, self._endpoint(member))]
+        if not self._cluster.has_quorum:
+            refusal = without_quorum()
+        elif is_stale:
+            refusal = without_majority(_labels([*verdict.agreeing, *verdict.differing]))
+        elif verdict.differing:
+            warnings.append(
+                f"The data of {_labels(verdict.differing)} differs from that of the majority, so the snapshot was "
+                f"taken from {member.label}. Run quorum.etcd.check for the repair."
+            )
+        elif not is_confirmed and len(self._cluster.voters) > 1:
+            reason = "; ".join(self._warnings) or "no other voting member responds"
+            warnings.append(f"The snapshot was not compared with another member's data: {reason}.")
         snapshot = verified._replace(
+            path=path,
             hash=None,
-            cluster_id=hex_id(cluster.cluster_id),
-            member=source.member.name,
-            taken_at=taken_at,
-            is_stale=bool(source.warning),
+            cluster_id=hex_id(self._cluster.cluster_id),
+            member=member.name,
+            taken_at=time_text(received.requested_at),
+            is_stale=is_stale,
         )
-        # Only after verification: HashKV crashes a member whose database is damaged.
-        snapshot, hash_warning = _with_hash(endpoint, source.member, snapshot)
-        warnings += filter(None, (hash_warning, source.warning, _v2_warning(pool, cluster, endpoint)))
-        return SnapshotResult(cluster, snapshot, seconds, tuple(warnings), tuple(member.name for member in damaged))
-    if damaged:
-        raise Refused(no_intact_copy("; ".join(warnings)))
-    raise failures[0]
+        damaged = tuple(member.name for member in self._damaged)
+        return SnapshotResult(
+            self._cluster, snapshot, received.seconds, tuple(filter(None, warnings)), damaged, refusal
+        )
 
 
-def _with_hash(endpoint: Endpoint, member: Member, snapshot: Snapshot) -> tuple[Snapshot, str]:
-    """Returns the snapshot with etcd's hash of its keys, if available, and a warning or an empty string."""
-    try:
-        return snapshot._replace(hash=_query_hash(endpoint, snapshot)), ""
-    except EtcdError as error:
-        if error.code in _HASH_UNAVAILABLE:
-            return snapshot, ""
-        return snapshot, (
-            f"The snapshot is verified but has no hash, because HashKV failed on {member.label} "
-            f"({error.code}): {error}. Check that member's health and log."
-        )
+def _sample(member: Member, snapshot: Snapshot, descriptor: int, earlier: t.Sequence[Sample]) -> Sample:
+    """Returns the digests of a verified snapshot that a comparison with the `earlier` and later ones needs."""
+    revision = snapshot.revision or 0
+    compacted = max([snapshot.compacted_revision or 0, *(sample.compacted for sample in earlier)])
+    revisions = {revision, *(sample.revision for sample in earlier if sample.revision < revision)}
+    digests = key_digests(lambda position, size: os.pread(descriptor, size, position), compacted, revisions)
+    return Sample(member, revision, compacted, digests)
+
+
+def _labels(members: t.Iterable[Member]) -> str:
+    return ", ".join(member.label for member in members)
 
 
 def _v2_warning(pool: EndpointPool, cluster: Cluster, endpoint: Endpoint) -> str:
@@ -158,120 +228,6 @@ def _v2_warning(pool: EndpointPool, cluster: Cluster, endpoint: Endpoint) -> str
         if is_old and lists_v2_keys(endpoint.url, pool.connection, pool.connection.request_timeout):
             return "The cluster has v2 keys, which are not in the snapshot. Export them through the v2 API."
     return ""
-
-
-def _sync_and_verify(target: _Target, checksum: str) -> Snapshot:
-    """Verifies the received snapshot file while it is flushed to disk, and returns its description."""
-    with ThreadPoolExecutor(1) as worker:
-        syncing = worker.submit(os.fsync, target.descriptor)
-        try:
-            return verify_contents(target.path, target.descriptor, checksum)
-        finally:
-            # A local write error takes precedence, so that it is not blamed on the member.
-            syncing.result()
-
-
-def _receive(endpoint: Endpoint, target: _Target) -> str:
-    """Writes a member's snapshot stream to the partial file, and returns the SHA-256 of that file.
-
-    Raises EtcdError if the stream is incomplete or corrupt.
-    """
-    os.ftruncate(target.descriptor, 0)
-    os.lseek(target.descriptor, 0, os.SEEK_SET)
-    checksum = hashlib.sha256()
-    size = 0
-    received = 0
-    trailer = b""
-    with _ChunkWriter(target.descriptor, checksum) as writer:
-        for blob in endpoint.snapshot(target.idle_timeout):
-            if not received:
-                size = len(blob.content) + blob.remaining
-                require_disk_space(target.path, size)
-            # The checksum follows the database.
-            data = blob.content[: size - received]
-            trailer += blob.content[len(data) :]
-            if not blob.content or len(trailer) > CHECKSUM_BYTES:
-                raise _stream_error(endpoint, f"the stream does not end after the announced {size} bytes")
-            writer.add(data)
-            received += len(data)
-    if received < size or len(trailer) < CHECKSUM_BYTES:
-        raise _stream_error(endpoint, f"the stream ended after {received} of {size} bytes")
-    if checksum.digest() != trailer:
-        raise _stream_error(endpoint, "the received data does not match its checksum")
-    _write_all(target.descriptor, trailer)
-    checksum.update(trailer)
-    return checksum.hexdigest()
-
-
-class _ChunkWriter:
-    """A buffered writer that writes and hashes one chunk in a thread while the next is received."""
-
-    def __init__(self, descriptor: int, checksum: t.Any) -> None:
-        self._descriptor = descriptor
-        self._checksum = checksum
-        self._worker = ThreadPoolExecutor(1)
-        self._parts: list[bytes] = []
-        self._size = 0
-        self._pending: Future[None] | None = None
-
-    def __enter__(self) -> _ChunkWriter:
-        return self
-
-    def add(self, data: bytes) -> None:
-        """Queues data for writing. Raises OSError, possibly for an earlier chunk."""
-        self._parts.append(data)
-        self._size += len(data)
-        if self._size >= _CHUNK_BYTES:
-            self._submit()
-
-    def _submit(self) -> None:
-        """Hands the buffered data to the thread, after the previous chunk is written."""
-        self._wait()
-        self._pending = self._worker.submit(self._write_chunk, b"".join(self._parts))
-        self._parts = []
-        self._size = 0
-
-    def _write_chunk(self, chunk: bytes) -> None:
-        self._checksum.update(chunk)
-        _write_all(self._descriptor, chunk)
-
-    def _wait(self) -> None:
-        """Waits until the thread has written the previous chunk, and raises its error, if any."""
-        if self._pending is not None:
-            self._pending.result()
-
-    def __exit__(self, kind: type[BaseException] | None, *_reason: object) -> None:
-        try:
-            if kind is None:
-                self._submit()
-                self._wait()
-        finally:
-            self._worker.shutdown()
-
-
-def _stream_error(endpoint: Endpoint, why: str) -> EtcdError:
-    """Returns the error for an incomplete or corrupt snapshot stream from this endpoint."""
-    return call_error(errors.SERVER_ERROR, rpcs.SNAPSHOT, endpoint.url, why)
-
-
-def _write_all(descriptor: int, content: bytes) -> None:
-    written = os.write(descriptor, content)
-    while written < len(content):
-        written += os.write(descriptor, content[written:])
-
-
-def _query_hash(endpoint: Endpoint, snapshot: Snapshot) -> int | None:
-    """Returns etcd's hash of the keys at the snapshot's revision.
-
-    Returns None if the database is large or was compacted meanwhile. Raises EtcdError.
-    """
-    if snapshot.size > _MAX_HASHED_BYTES or (snapshot.keys or 0) > _MAX_HASHED_KEYS:
-        return None
-    response = endpoint.hash_kv(snapshot.revision or 0)
-    # etcd reports -1 before the first compaction.
-    if max(response.compact_revision, 0) != snapshot.compacted_revision:
-        return None
-    return response.hash
 
 
 def _require_writable(path: str) -> None:

@@ -22,24 +22,35 @@ _RESTORED_TERM = 1
 def digest_data(data_dir: str, compacted: int, revisions: t.Sequence[int]) -> Digests:
     """Returns a digest of a member's keys at each revision, as if compacted at `compacted`, and any damage found.
 
-    A revision that the database lacks has no digest. There are no digests at all if the file cannot be opened, or
-    was compacted beyond `compacted`.
+    A revision that the database lacks has no digest. If there are no digests at all, `problem` says why.
     """
     before = read_database(data_dir)
     if before and before.revision is None:
-        return {"digests": {}, "damage": "; ".join(before.problems)}
+        return _damaged("; ".join(before.problems))
     available = [revision for revision in revisions if before and compacted <= revision <= (before.revision or 0)]
     try:
         with open(database_path(data_dir), "rb") as file:
             digests = key_digests(lambda position, size: os.pread(file.fileno(), size, position), compacted, available)
     except (FileNotFoundError, InvalidDatabase, DamagedPage) as error:
-        return {"digests": {}, "damage": f"{database_path(data_dir)}: {getattr(error, 'strerror', error)}"}
-    except (OSError, DatabaseKeepsChanging):
-        digests = {}
+        return _damaged(f"{database_path(data_dir)}: {getattr(error, 'strerror', error)}")
+    except OSError as error:
+        return _unread(f"{database_path(data_dir)}: {error.strerror}")
+    except DatabaseKeepsChanging:
+        return _unread("etcd has committed too often")
     after = read_database(data_dir)
     if after is None or after.compacted_revision is None or after.compacted_revision > compacted:
-        return {"digests": {}, "damage": ""}
-    return {"digests": {str(revision): digest for revision, digest in digests.items()}, "damage": ""}
+        return _unread("etcd has compacted the database meanwhile")
+    if not digests:
+        return _unread("the database is behind the last compaction")
+    return {"digests": {str(revision): digest for revision, digest in digests.items()}, "damage": "", "problem": ""}
+
+
+def _damaged(damage: str) -> Digests:
+    return {"digests": {}, "damage": damage, "problem": "the database is damaged"}
+
+
+def _unread(problem: str) -> Digests:
+    return {"digests": {}, "damage": "", "problem": problem}
 
 
 def was_copied(data_dir: str, wal_dir: str) -> bool | None:

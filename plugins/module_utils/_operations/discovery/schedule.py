@@ -9,6 +9,7 @@ import json
 import re
 import typing as t
 
+from ..._core.backup.snapshots import DEFAULT_HOST_KEEP
 from ..._core.discovery.units import ROLE_HEADER, directives_of
 from ..._core.service.jobs import ARCHIVE, BACKUP, KINDS, MAINTAIN, METRICS
 from .host_files import read_text
@@ -70,8 +71,9 @@ def backup_settings(timer_file: str) -> BackupSettings | None:
             "recipients": [str(key) for key in config.get("recipients", ())],
             "copies_offsite": bool(config.get("offsite_command")),
             "rehearses": bool(config.get("rehearse_with")),
-            "keep": int(config["keep"]),
+            "keep": int(config["keep"] or DEFAULT_HOST_KEEP),
             "keep_days": int(config.get("keep_days") or 0),
+            "owner": [str(address) for address in config.get("owner", ())],
         }
     except (KeyError, TypeError, ValueError):
         return None
@@ -108,7 +110,7 @@ def _variables_of_job(service: str, job: str) -> dict[str, t.Any]:
     if config is None:
         # The job fails without its settings file, so there are no options to keep.
         return variables
-    variables.update({name: config[key] for key, name in _VARIABLES[job].items() if key in config})
+    variables.update({name: config[key] for key, name in _VARIABLES[job].items() if config.get(key) is not None})
     if job == BACKUP:
         variables["backup_rehearse"] = bool(config.get("rehearse_with"))
         # A saved [] would be the choice of plain uploads, which only the user can make.

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import os
 import time
 import typing as t
@@ -20,9 +21,13 @@ from .programs import Runner, run_program
 from .service import find_service
 from .stored_format import Fields, StoredFormat, field, warning_text
 
+# The peer addresses of the host or cluster that a backup status is about, because several may share a directory.
+Owner = t.Collection[str]
+
 LAST_RUN = "last_run.json"
 # Fields that are written only if they have a value. `deadline` is set while a job runs.
 _OPTIONAL = {
+    "owner": list,
     "rehearsed": dict,
     "rehearsal_error": str,
     "offsite_error": str,
@@ -56,7 +61,9 @@ _FORMAT = StoredFormat(
 )
 
 
-def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIMER_STAMP) -> dict[str, t.Any]:
+def find_schedule(
+    run: Runner, timer_file: str, directory: str, stamp: str = TIMER_STAMP, owner: Owner = ()
+) -> dict[str, t.Any]:
     """Returns the state of a job's timer, and the result of its last run from the status file in `directory`.
 
     `stamp` is the path template of the file that systemd touches when the timer fires.
@@ -64,8 +71,9 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIM
     name = os.path.basename(timer_file)
     timer = find_service(run, name)
     began = _mtime_or_zero(stamp.format(name))
-    ended = _mtime_or_zero(os.path.join(directory, LAST_RUN))
-    last_run = _last_run_or_error(directory)
+    ended = _mtime_or_zero(_status_path(directory, owner))
+    last_run = _last_run_or_error(directory, owner)
+    last_run.pop("owner", None)
     if last_run["newest"] and isinstance(last_run["newest"].get("path"), str):
         last_run["newest"]["raft_index"] = raft_index_of(last_run["newest"]["path"])
     is_unfinished = began > ended
@@ -97,20 +105,32 @@ def has_archive_stopped(cluster_id: str, timer: str, directory: str) -> bool:
     return is_behind(last_run, time.time()) or (service.is_known and service.state != "active")
 
 
-def controller_backups(directory: str, newest: Fields | None = None) -> list[HostBackups]:
+def controller_backups(directory: str, newest: Fields | None = None, owner: Owner = ()) -> list[HostBackups]:
     """Returns the status of the on-demand backups in a directory on the controller, as a list of one entry.
 
     The list is empty if there is neither a `newest` backup nor a status file that this user can see.
     """
-    if not (newest or (directory and os.path.exists(os.path.join(directory, LAST_RUN)))):
+    if not (newest or (directory and os.path.exists(_status_path(directory, owner)))):
         return []
-    return [backups_from_status("the controller", {**_last_run_or_error(directory), "newest": newest})]
+    return [backups_from_status("the controller", {**_last_run_or_error(directory, owner), "newest": newest})]
 
 
-def _last_run_or_error(directory: str) -> dict[str, t.Any]:
+def _status_path(directory: str, owner: Owner) -> str:
+    """Returns the first status file in a directory that does not belong to another owner. It may not exist yet."""
+    path = os.path.join(directory, LAST_RUN)
+    with contextlib.suppress(Refused):
+        for number in itertools.count(2):
+            recorded = (_FORMAT.read(path, _parse_status) or {}).get("owner")
+            if not (owner and recorded) or any(address in recorded for address in owner):
+                break
+            path = os.path.join(directory, f"last_run.{number}.json")
+    return path
+
+
+def _last_run_or_error(directory: str, owner: Owner = ()) -> dict[str, t.Any]:
     """Returns the fields of a job's status file. If the file is unusable, the field `error` says why."""
     try:
-        return read_last_run(directory)
+        return read_last_run(directory, owner)
     except Refused as refused:
         return {"error": warning_text(refused.refusal), "newest": None, "unreadable": True}
 
@@ -122,12 +142,12 @@ def _mtime_or_zero(path: str) -> float:
         return 0.0
 
 
-def read_last_run(directory: str) -> dict[str, t.Any]:
+def read_last_run(directory: str, owner: Owner = ()) -> dict[str, t.Any]:
     """Returns the fields of a job's status file. Raises Refused.
 
     The last run's `error` and the `newest` backup are always present, but either may be None.
     """
-    return _FORMAT.read(os.path.join(directory, LAST_RUN), _parse_status) or {"error": None, "newest": None}
+    return _FORMAT.read(_status_path(directory, owner), _parse_status) or {"error": None, "newest": None}
 
 
 def _parse_status(fields: Fields) -> dict[str, t.Any]:
@@ -147,17 +167,17 @@ def _parse_status(fields: Fields) -> dict[str, t.Any]:
 def write_last_run(directory: str, error: str | None, newest: dict[str, t.Any] | None, **optional: t.Any) -> None:
     """Replaces a job's status file, omitting the `optional` fields that are empty. Raises Refused, OSError."""
     fields = {"error": error, "newest": newest, **{name: value for name, value in optional.items() if value}}
-    _FORMAT.write(os.path.join(directory, LAST_RUN), fields, 0o644)
+    _FORMAT.write(_status_path(directory, optional.get("owner") or ()), fields, 0o644)
 
 
-def update_last_run(directory: str, changes: Fields) -> list[str]:
+def update_last_run(directory: str, changes: Fields, owner: Owner = ()) -> list[str]:
     """Changes some fields of a job's status file, and keeps the others.
 
     Returns problems as warnings, because an unusable status file must not stop a backup.
     """
     warnings = []
     try:
-        before = read_last_run(directory)
+        before = read_last_run(directory, owner)
     except Refused as refused:
         before = {"error": None, "newest": None}
         warnings.append(warning_text(refused.refusal))
@@ -165,7 +185,7 @@ def update_last_run(directory: str, changes: Fields) -> list[str]:
         if warnings or any((value or None) != before.get(name) for name, value in changes.items()):
             # A file in a newer format stays as it is, and was reported above.
             with contextlib.suppress(Refused):
-                write_last_run(directory, **{**before, **changes})
+                write_last_run(directory, **{**before, **changes, "owner": sorted(owner)})
     except OSError as error:
         warnings.append(f"The status file cannot be written in {directory}: {error.strerror}.")
     return warnings

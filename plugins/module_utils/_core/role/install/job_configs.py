@@ -10,6 +10,7 @@ import typing as t
 from ...records.discovery import Data
 from ...refusals import refusal as codes
 from ...service.jobs import ARCHIVE, BACKUP, MAINTAIN, METRICS
+from ...state.peer_urls import addresses
 from ..run.group import installed_credentials, stored_connection
 from ..run.state import Run
 
@@ -38,6 +39,7 @@ def backup_config(run: Run) -> Data:
     return {
         "keep": options["backup_keep"],
         "keep_days": options["backup_keep_days"],
+        "owner": sorted(addresses(options["peer_urls"])),
         "connection": connection,
         "stall_timeout": options["stall_timeout"],
         "rehearse_with": run.desired["binary"] if options["backup_rehearse"] else "",

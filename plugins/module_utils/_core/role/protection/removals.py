@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...backup.snapshots import DEFAULT_HOST_KEEP
 from ...discovery.units import hardening_of
 from ...records.hosts import BackupSettings
 from ...records.options import Options
@@ -107,7 +108,7 @@ def _lost_recipients(before: t.Sequence[str], after: t.Sequence[str]) -> t.Itera
 
 def _lost_retention(settings: BackupSettings, options: Options) -> t.Iterator[Protection]:
     """Yields each retention limit with which the options keep fewer backups than the installed `settings`."""
-    count = options["backup_keep"]
+    count = options["backup_keep"] or DEFAULT_HOST_KEEP
     if count < settings["keep"]:
         yield Protection(RETENTION, f"the retention of {settings['keep']} scheduled backups; the new limit is {count}")
     days = options["backup_keep_days"]

@@ -5,34 +5,24 @@
 
 from __future__ import annotations
 
-import math
-
-from ...health.consistency import not_compared
 from ...records.cluster import StatusData
-from ...state.finding import Finding
+from ..run.state import Run
 
-_MIB = 1024 * 1024
 # A member applies no writes while it hashes (etcd server/storage/mvcc/kvstore.go hashByRev). The time depends on the
 # number of stored revisions and on the page cache. etcd reports neither, so the limit assumes small values.
-MAX_HASHED_BYTES = 16 * _MIB
+MAX_HASHED_BYTES = 16 * 1024 * 1024
 
 
-def reason_not_to_hash(status: StatusData, size: int, is_required: bool) -> Finding | None:
-    """Returns a finding that says why the members should not hash their keys now, or None if they may.
-
-    `size` is the largest number of bytes that a member's database has in use. `is_required` lifts the size limit.
-    """
+def needs_hashes(run: Run, status: StatusData) -> bool:
+    """Returns whether the members should hash their keys, because the run cannot read the database of each one."""
+    wanted = run.options["check_hashes"]
     quorum = status["quorum"]
-    if not (quorum and status["has_quorum"]) or not quorum["fault_tolerance"]:
-        return not_compared(
-            "the cluster cannot spare a member, and hashing crashes one whose database is damaged",
-            "Run this again with at least three voting members, all healthy.",
-        )
-    if size > MAX_HASHED_BYTES and not is_required:
-        return not_compared(
-            f"hashing pauses writes, and {math.ceil(size / _MIB)} MiB are above the limit of "
-            f"{MAX_HASHED_BYTES // _MIB} MiB",
-            "When clients can wait, run quorum.etcd.check -e etcd_cluster_check_hashes=true. To compare only the "
-            "revisions without this warning, set that variable to false.",
-        )
-    return None
+    # Hashing crashes a member whose database is damaged.
+    if wanted is False or not (quorum and status["has_quorum"] and quorum["fault_tolerance"]):
+        return False
+    found = {observed["host"]["data_dir"]["member_id"] for observed in run.reachable.values()}
+    if all(member["id"] in found for member in status["members"] if member["reachable"]):
+        return False
+    # Before 3.4, etcd does not report the size in use.
+    size = max(member["db_size_in_use"] or member["db_size"] or 0 for member in status["members"])
+    return bool(wanted) or size <= MAX_HASHED_BYTES

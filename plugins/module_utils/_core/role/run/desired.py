@@ -33,7 +33,6 @@ PRESETS: dict[str, Data] = {
     "small": {"quota-backend-bytes": 2**30, "snapshot-count": 10000, "max-wals": 2, **_HOURLY_COMPACTION},
 }
 LEAF_FILES = ("server.key", "server.crt", "peer.key", "peer.crt", "client.key", "client.crt")
-_KEEP_ALL_BACKUPS = 1_000_000
 _REBOOT_TIMEOUT = 600
 _WAITS_PER_MOVE = 3
 _LEASE_MARGIN_SECONDS = 60
@@ -253,7 +252,7 @@ def _backup_options(options: Options, operation: ops.Operation, binary: str) -> 
     existing = options["rehearse_from"] if operation.only_backs_up else ""
     rehearses = options["backup_rehearse"] or existing
     return {
-        "keep": _KEEP_ALL_BACKUPS if keeps_all else options["backup_keep"],
+        "keep": None if keeps_all else options["backup_keep"],
         "keep_days": 0 if keeps_all else options["backup_keep_days"],
         "src": existing,
         "rehearse_with": binary if rehearses else "",

@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.action import etcd_backup as action
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import encrypted, offsite
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.catalog import all_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import read_last_run
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import drill
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.compared_replay import Replayed
 
@@ -72,7 +73,7 @@ def revisions_in(root):
 def test_snapshot_ends_up_only_on_the_controller(tmp_path, streams, rehearsals):
     result = back_up(tmp_path, stall_timeout=7)
     assert (result["changed"], result["rehearsed"], rehearsals) == (True, False, [])
-    assert (revisions_in(tmp_path), streams, os.listdir(tmp_path)) == ([LIVE_REVISION], [7], ["backups"])
+    assert (revisions_in(tmp_path), streams, os.listdir(tmp_path)) == ([LIVE_REVISION], [7, 7], ["backups"])
 
 
 @pytest.mark.option("check_mode")
@@ -111,6 +112,19 @@ def test_failed_rehearsal_keeps_the_new_and_the_old_backups(tmp_path, rehearsals
     result = back_up(tmp_path, rehearse_with=program, keep=1)
     assert (result["rehearsed"], result.get("failed", False)) == (passes, not passes)
     assert (rehearsals, revisions_in(tmp_path)) == ([(program, LIVE_REVISION)], revisions)
+
+
+@pytest.mark.parametrize("rehearse_with", [None, "/opt/etcd"])
+def test_a_backup_without_quorum_is_saved_and_marked_but_prunes_nothing_and_fails(tmp_path, monkeypatch, rehearse_with):
+    store(tmp_path / "backups", 5)
+    serve_snapshots(monkeypatch, has_quorum=False)
+    assert back_up(tmp_path, check_mode=True)["failed"]
+
+    result = back_up(tmp_path, keep=1, rehearse_with=rehearse_with)
+
+    assert (result["failed"], result["refusal"]["code"], revisions_in(tmp_path)) == (True, "no_quorum", [5, 4])
+    assert result["snapshot"]["path"].endswith(".stale.db")
+    assert "rehearsal_error" not in read_last_run(str(tmp_path / "backups"))
 
 
 @pytest.mark.option("data_dir", "wal_dir", "program", "wait_timeout")

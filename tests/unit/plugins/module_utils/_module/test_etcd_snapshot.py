@@ -20,7 +20,7 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
     run_task,
 )
 from tests.unit.plugins.module_utils._operations.backup.test_retention import store
-from tests.unit.plugins.module_utils._operations.backup.test_snapshot import DATABASE, blobs, fixed_hash
+from tests.unit.plugins.module_utils._operations.backup.test_snapshot import DATABASE, blobs
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedEndpoint
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
@@ -29,7 +29,7 @@ LIVE_REVISION = 5
 EXISTING = {"etcd.db": SNAPSHOT.read_bytes()}
 
 
-def serve_snapshots(monkeypatch):
+def serve_snapshots(monkeypatch, has_quorum=True):
     """Starts a scripted cluster at LIVE_REVISION. Returns the list of the timeouts of its snapshot streams."""
     timeouts = []
 
@@ -37,9 +37,10 @@ def serve_snapshots(monkeypatch):
         timeouts.append(silence)
         return blobs(DATABASE)
 
-    fake_cluster(monkeypatch, etcd_snapshot).revision = LIVE_REVISION
+    cluster = fake_cluster(monkeypatch, etcd_snapshot)
+    cluster.revision = LIVE_REVISION
+    cluster.confirms_lists = has_quorum
     monkeypatch.setattr(ScriptedEndpoint, "snapshot", snapshot)
-    monkeypatch.setattr(ScriptedEndpoint, "hash_kv", fixed_hash)
     return timeouts
 
 
@@ -67,7 +68,7 @@ def test_snapshot_is_taken_with_its_record(tmp_path, streams, rehearse_with):
     result = run(tmp_path, stall_timeout=7, rehearse_with=rehearse_with)
     assert (result.changed, result["rehearsed"]) == (True, bool(rehearse_with))
     assert sorted(os.listdir(tmp_path)) == ["etcd.db", "etcd.db.json"]
-    assert (revision_in(tmp_path), streams) == (LIVE_REVISION, [7])
+    assert (revision_in(tmp_path), streams) == (LIVE_REVISION, [7, 7])
 
 
 @pytest.mark.option("force")
@@ -145,3 +146,28 @@ def test_other_file_than_a_plain_snapshot_is_verified_only_if_allowed(tmp_path, 
     assert run(tmp_path, state="verified", **refused).refusal == code
     assert run(tmp_path, state="verified", **allowed)["snapshot"]["path"] == str(tmp_path / "etcd.db")
     assert read_tree(tmp_path) == {"etcd.db": content}
+
+
+@pytest.mark.follows("no_quorum")
+def test_a_snapshot_without_quorum_is_saved_but_fails_until_it_is_taken_again(tmp_path, monkeypatch):
+    good = store(tmp_path, 5)
+    serve_snapshots(monkeypatch, has_quorum=False)
+    for _repetition in range(2):
+        result = run(tmp_path, keep=1)
+        assert (result["failed"], result["refusal"]["code"], result["snapshot"]["is_stale"]) == (
+            True,
+            "no_quorum",
+            True,
+        )
+    assert not run(tmp_path, state="verified", keep=1).changed
+    assert os.path.exists(good.path)
+
+    serve_snapshots(monkeypatch)
+    assert run(tmp_path, force=True)["snapshot"]["is_stale"] is False
+
+
+def test_a_snapshot_without_quorum_does_not_replace_the_existing_one(tmp_path, monkeypatch):
+    write_tree(tmp_path, EXISTING)
+    serve_snapshots(monkeypatch, has_quorum=False)
+    assert run(tmp_path, force=True)["snapshot"]["path"] == str(tmp_path / "etcd.db.stale")
+    assert revision_in(tmp_path) == OLD_REVISION

@@ -87,9 +87,12 @@ def test_keys_are_counted_on_request(tmp_path):
 
 
 @pytest.mark.option("digest")
-@pytest.mark.parametrize(("origin", "was_copied"), [({}, None), ({"origin": True}, False)])
-def test_digests_are_those_of_the_requested_revisions(tmp_path, member, origin, was_copied):
-    wal = (member / "wal").rename(tmp_path / "wal")
-    result = run(tmp_path, wal_dir=wal, digest={"compacted": 3, "revisions": [2, 4], **origin})
+def test_digests_are_those_of_the_requested_revisions(tmp_path, member):
+    result = run(tmp_path, digest={"compacted": 3, "revisions": [2, 4]})
     assert result["digests"] == {"4": digest_data(str(member.parent), 3, [4])["digests"]["4"]}
-    assert result["was_copied"] is was_copied
+
+
+@pytest.mark.option("origin")
+def test_the_origin_is_read_from_the_wal(tmp_path, member):
+    wal = (member / "wal").rename(tmp_path / "wal")
+    assert run(tmp_path, wal_dir=wal, origin=True)["was_copied"] is False

@@ -10,11 +10,16 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import BackupName, parse_backup_name
+from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._module.scheduled_jobs import main
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.catalog import taken_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import job_status
 
+from tests.unit.plugins.module_utils._module.host_tasks import ENDPOINTS, fake_cluster
+from tests.unit.plugins.module_utils._module.test_etcd_snapshot import serve_snapshots
 from tests.unit.plugins.module_utils._operations.archive.scripted_host import TERM, Lineage, ScriptedHost
+from tests.unit.plugins.module_utils._operations.backup.test_retention import store
 
 
 def test_why_a_backup_failed_is_in_the_log_also_where_nothing_can_be_written(capsys, tmp_path: Path):
@@ -98,3 +103,41 @@ def test_backup_that_closes_a_gap_is_archived(host):
     host.archive()
 
     assert (host.newest_backup != first, parse_backup_name(host.newest_backup.name).is_unarchived) == (True, False)
+
+
+def run_job(directory, monkeypatch, has_quorum=True, **settings):
+    """Runs the job on a scripted cluster, and returns its exit code."""
+    serve_snapshots(monkeypatch)
+    fake_cluster(monkeypatch, scheduled_backup).confirms_lists = has_quorum
+    defaults = {"directory": str(directory), "connection": {"endpoints": ENDPOINTS}, "keep": None, "keep_days": 0}
+    return scheduled_backup.Backup({**defaults, **settings}).run()
+
+
+def test_backups_without_quorum_fail_and_neither_prune_nor_pile_up(tmp_path, monkeypatch):
+    good = store(tmp_path, 5)
+    assert [run_job(tmp_path, monkeypatch, has_quorum=False, keep=1) for _run in range(3)] == [1] * 3
+    stale, kept = taken_backups(str(tmp_path))
+    assert (stale.record.is_stale, kept.path) == (True, good.path)
+    status = job_status.read_last_run(str(tmp_path))
+    assert (status["newest"], bool(status["error"])) == (None, True)
+
+    assert run_job(tmp_path, monkeypatch) == 0
+    assert job_status.read_last_run(str(tmp_path))["error"] is None
+
+
+def test_the_default_retention_survives_a_burst_of_backups(tmp_path, monkeypatch):
+    earlier = [store(tmp_path, days).path for days in range(1, 10)]
+    assert [run_job(tmp_path, monkeypatch) for _run in range(9)] == [0] * 9
+    remaining = [backup.path for backup in taken_backups(str(tmp_path))]
+    assert remaining[9:14] == earlier[:5]
+    assert earlier[-1] not in remaining
+
+
+def test_a_success_does_not_hide_the_failure_of_another_owner_of_the_directory(tmp_path, monkeypatch):
+    failing, working = ["10.0.0.1:2380"], ["10.0.0.1:2390"]
+    for _run in range(2):
+        assert run_job(tmp_path, monkeypatch, has_quorum=False, owner=failing) == 1
+        assert run_job(tmp_path, monkeypatch, owner=working) == 0
+    errors = [job_status.read_last_run(str(tmp_path), owner)["error"] for owner in (failing, working)]
+    assert list(map(bool, errors)) == [True, False]
+    assert sorted(path.name for path in tmp_path.glob("last_run*")) == ["last_run.2.json", "last_run.json"]

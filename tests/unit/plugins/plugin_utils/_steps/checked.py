@@ -30,7 +30,7 @@ TOLERATED = {
     "diagnosis.status": (
         *("member_data", "member_replay", "etcd_cluster_plan", "etcd_data_dir_info", "etcd_recovery_plan"),
     ),
-    "diagnosis.check": ("etcd_cluster_plan",),
+    "diagnosis.check": ("etcd_cluster_plan", "member_data"),
     "drift.compare_host": (INSPECTION, "slurp"),
     **dict.fromkeys(
         ("drift.compare_access", "plan.show_other_changes", "restore.verify_access"),

@@ -70,15 +70,58 @@ def test_check_fails_for_a_member_that_is_down():
 @pytest.mark.parametrize(("third", "named"), [("right", "n1"), (LOST, None)])
 def test_all_databases_are_compared_from_the_same_compaction(third, named):
     def member_data(call):
+        if "origin" in call.args:
+            return {"was_copied": False}
         if "digest" not in call.args:
             return {"data": {"revision": 89 + int(call.host[1]), "compacted_revision": int(call.host[1])}}
         found = dict(zip(HOSTS, ("wrong", "right", third), strict=True))[call.host]
-        return found if found is LOST else {"digests": dict.fromkeys(("90", "91", "92"), found), "was_copied": False}
+        return found if found is LOST else {"digests": dict.fromkeys(("90", "91", "92"), found)}
 
     step = diagnosed("diagnosis.status", Incident().down("h2", HELD), member_data=member_data)
     assert (step.result["findings"][0]["member"] or None) == named
     asked = [call.args["digest"] for call in step.all("member_data digest")]
-    assert asked == [{"compacted": 3, "revisions": [90, 91, 92], "origin": True}] * 3
+    assert asked == [{"compacted": 3, "revisions": [90, 91, 92]}] * 3
+
+
+def databases(values, compactions=(0,)):
+    """Answers member_data for hosts with these values. Each digest moves the compaction on to the next one given."""
+    compacted = list(compactions)
+
+    def member_data(call):
+        if "origin" in call.args:
+            return {"was_copied": False}
+        if "digest" not in call.args:
+            return {"data": {"revision": 90, "compacted_revision": compacted[0]}}
+        if len(compacted) > 1:
+            compacted.pop(0)
+        value = values[HOSTS.index(call.host)]
+        if value is None or call.args["digest"]["compacted"] < compacted[0]:
+            return {"digests": {}, "problem": "unread"}
+        return {"digests": {"90": value}}
+
+    return member_data
+
+
+@pytest.mark.parametrize(
+    ("values", "compactions", "outcome", "found"),
+    [
+        ("aaa", [0], "ok", []),
+        ("aba", [0], "failed", [("data_differs", "n2")]),
+        ("aba", [0, 0, 5], "failed", [("data_differs", "n2")]),
+        ("aaa", range(50), "ok", [("data_not_compared", None)]),
+        (["a", None, "a"], [0], "ok", [("data_not_compared", None)]),
+    ],
+    ids=["equal", "different", "compacted once", "always compacted", "unreadable"],
+)
+def test_check_compares_the_databases_of_a_healthy_cluster(values, compactions, outcome, found):
+    step = diagnosed("diagnosis.check", Incident(entry_point="check"), member_data=databases(values, compactions))
+    findings = [(finding["code"], finding["member"] or None) for finding in step.result["findings"]]
+    assert (step.outcome, findings) == (outcome, found)
+    assert bool(step.all("member_data origin")) == (outcome == "failed")
+
+
+def test_check_reads_no_database_if_the_comparison_is_off():
+    assert diagnosed("diagnosis.check", Incident(entry_point="check", check_hashes=False)).all("member_data") == []
 
 
 @pytest.mark.parametrize(("answer", "is_offered"), [({"changed": True}, True), (refused("no_quorum"), False)])

@@ -10,7 +10,7 @@ import pytest
 
 from tests.support.module_results import default_result, error
 from tests.support.recorder import SUMMARY
-from tests.unit.plugins.module_utils._core.role.runs import Run
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
 
 STATUS = default_result("etcd_cluster_info", {})
@@ -25,18 +25,22 @@ def test_an_error_is_left_to_a_later_task(name):
 
 
 @pytest.mark.parametrize(
-    ("wanted", "status", "hashes"),
+    ("wanted", "status", "is_found", "hashes"),
     [
-        (None, {}, True),
-        (False, {}, False),
-        (None, LARGE, False),
-        (True, LARGE, True),
-        (True, {"quorum": {"fault_tolerance": 0}}, False),
+        (True, {}, True, False),
+        (None, {}, False, True),
+        (False, {}, False, False),
+        (None, LARGE, False, False),
+        (True, LARGE, False, True),
+        (True, {"quorum": {"fault_tolerance": 0}}, False, False),
     ],
 )
-def test_the_data_is_hashed_only_if_the_cluster_can_bear_it(wanted, status, hashes):
-    step = play("reports.compare", Run("check", check_hashes=wanted).context(), etcd_cluster_info=status)
-    assert [call.args["hash"] for call in step.calls] == [False] + [True] * hashes
+def test_etcd_hashes_only_data_that_the_run_cannot_read_and_only_if_that_is_safe(wanted, status, is_found, hashes):
+    run = Run("check", check_hashes=wanted)
+    for host, member in zip(HOSTS, STATUS["members"], strict=True):
+        run.host(host)["data_dir"]["member_id"] = member["id"] if is_found else None
+    step = play("reports.compare", run.context(), etcd_cluster_info=status)
+    assert [bool(call.args.get("hash")) for call in step.calls] == [False] + [True] * hashes
 
 
 def test_the_monitoring_files_have_every_member():

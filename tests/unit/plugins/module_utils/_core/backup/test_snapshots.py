@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots
     Retention,
     StoredSnapshot,
     expired_snapshots,
+    host_retention,
     snapshot_sources,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal as codes
@@ -39,13 +40,7 @@ SOURCES = {
 @pytest.mark.parametrize("case", SOURCES)
 def test_source_order(case):
     observed, expected = SOURCES[case]
-    assert [source.member.name for source in snapshot_sources(observed)] == expected
-
-
-def test_a_member_that_is_not_healthy_may_lack_writes():
-    found = snapshot_sources(cluster(leaderless("m1"), dead("m2"), dead("m3")))
-    assert found[0].warning == "m1 sees no leader, so the snapshot may lack writes that other members have"
-    assert not any(source.warning for source in snapshot_sources(cluster(*voters(3))))
+    assert [source.name for source in snapshot_sources(observed)] == expected
 
 
 @pytest.mark.parametrize(
@@ -131,6 +126,58 @@ def test_newest_snapshots_are_kept():
         left = [one.age for one in FIVE if one.path not in gone]
         assert NOW.age in left
         assert all(one.age > max(left) for one in FIVE if one.path in gone)
+
+
+HOUR = 3600
+
+
+def after_backups(seconds, retention, stale=()):
+    """Takes a backup at each of these times, and prunes after it. Returns the times of those that remain."""
+    remaining = []
+    for now in seconds:
+        stored = [
+            StoredSnapshot(str(time), "c1", now - time, day=time // SECONDS_PER_DAY, is_stale=time in stale)
+            for time in (*remaining, now)
+        ]
+        expired = expired_snapshots(stored, stored[-1], retention)
+        remaining = [time for time in (*remaining, now) if str(time) not in expired]
+    return remaining
+
+
+NIGHTS = [day * SECONDS_PER_DAY + 3 * HOUR for day in range(10)]
+
+
+@pytest.mark.parametrize(("keep", "count"), [(None, 7), (1, 1), (2, 2), (9, 9)])
+def test_a_daily_schedule_keeps_the_number_that_is_set(keep, count):
+    assert after_backups(NIGHTS, host_retention(keep, None)) == NIGHTS[-count:]
+
+
+@pytest.mark.parametrize("keep", [None, 7])
+@pytest.mark.parametrize("pause", [HOUR, 40 * SECONDS_PER_DAY])
+def test_extra_backups_do_not_displace_those_of_the_last_days(keep, pause):
+    extra = [NIGHTS[-1] + pause + minute * 60 for minute in range(30)]
+    assert set(NIGHTS[-6:]) <= set(after_backups([*NIGHTS, *extra], host_retention(keep, None)))
+
+
+def test_an_hourly_schedule_keeps_the_last_hours_and_days():
+    hours = list(range(0, 10 * SECONDS_PER_DAY, HOUR))
+    assert after_backups(hours, host_retention(None, None)) == [*hours[72::24], *hours[-7:]]
+
+
+def test_by_default_no_backup_is_deleted_within_an_hour():
+    minutes = list(range(0, 2 * HOUR, 300))
+    assert after_backups(minutes, host_retention(None, None)) == [0, *minutes[-12:]]
+
+
+def test_an_age_limit_also_deletes_the_first_backup_of_a_day():
+    assert after_backups(NIGHTS, host_retention(None, 2)) == NIGHTS[-3:]
+
+
+def test_stale_backups_prune_and_displace_nothing():
+    times = list(range(10))
+    assert after_backups(times[:8], Retention(keep=3), stale=times[3:8]) == times[:8]
+    assert after_backups(times[:9], Retention(keep=3), stale=times[3:8]) == times[1:9]
+    assert after_backups([*times, 10], Retention(keep=3), stale=times[3:8]) == [8, 9, 10]
 
 
 def test_disk_space():

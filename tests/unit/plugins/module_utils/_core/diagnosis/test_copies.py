@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.copies import (
     find_disagreement,
     hosts_to_compare,
+    uncompared_members,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Copy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.sides import founding_member_ids
@@ -144,3 +146,16 @@ def test_no_playbook_rejoins_a_pod_after_an_alarm():
     incident.members["h1"]["alarms"] = ["CORRUPT"]
     cause = incident.findings(copies=copies(RIGHT, WRONG, RIGHT))[0]
     assert re.findall(r"quorum\.etcd\.(\w+)", cause["next_step"]) == ["remove", "maintain", "status"]
+
+
+def test_check_compares_the_members_that_respond():
+    compared = hosts_to_compare(Incident().down("h2").seen(compares_data=True))
+    assert [host.name for host in compared] == ["n1", "n3"]
+    assert hosts_to_compare(Incident().down("h2").down("h3").seen(compares_data=True)) == []
+
+
+@pytest.mark.parametrize(("hashes", "codes"), [({}, ["data_not_compared"]), ({"hash": {}}, [])])
+def test_a_member_without_an_inspected_host_is_not_compared_unless_etcd_has_hashed_it(hashes, codes):
+    seen = Incident().seen(compares_data=True, copies=copies(RIGHT, RIGHT))
+    seen = replace(seen, hosts=seen.hosts[:2], cluster={**seen.cluster, **hashes})
+    assert [finding.code for finding in uncompared_members(seen)] == codes

@@ -15,7 +15,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
-from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Blob, KeyspaceHash
+from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Blob
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot import (
@@ -62,32 +62,27 @@ BAD: dict[str, tuple[Stream, str]] = {
 }
 
 
-def fixed_hash(_endpoint, revision):
-    return KeyspaceHash(2, 77, revision, -1)
-
-
 @pytest.fixture
 def taking(monkeypatch, tmp_path):
-    """Takes a snapshot from three members that send `streams`. m2 and m3 are tried before the leader m1."""
+    """Takes a snapshot from three members that send `streams`. m3 is compared with m2, and then with the leader m1."""
     monkeypatch.setattr(snapshot, "lists_v2_keys", lambda *_arguments: False)
 
     def take(
-        streams: dict[str, Stream], content: bytes = DATABASE, path: Path = tmp_path / "etcd.db", hash_kv=fixed_hash
+        streams: dict[str, Stream], content: bytes = DATABASE, path: Path = tmp_path / "etcd.db", cluster=None
     ) -> SnapshotResult:
         def stream(endpoint: ScriptedEndpoint, _silence: float) -> Iterator[Blob]:
             return iter(streams.get(f"m{endpoint._number}", blobs)(content))
 
         path.parent.mkdir(exist_ok=True)
         monkeypatch.setattr(ScriptedEndpoint, "snapshot", stream)
-        monkeypatch.setattr(ScriptedEndpoint, "hash_kv", hash_kv)
-        return take_snapshot(ScriptedCluster(voters=3).pool(), str(path), 5, False)
+        return take_snapshot((cluster or ScriptedCluster(voters=3)).pool(), str(path), 5, False)
 
     return take
 
 
 def test_follower_is_preferred(taking, tmp_path):
     taken = taking({})
-    assert (taken.snapshot.member, taken.snapshot.revision, taken.snapshot.hash) == ("m2", 5, 77)
+    assert (taken.snapshot.member, taken.snapshot.revision) == ("m2", 5)
     assert (tmp_path / "etcd.db").read_bytes() == DATABASE + hashlib.sha256(DATABASE).digest()
     assert not taken.warnings
 
@@ -111,14 +106,14 @@ def test_lagging_member_is_skipped(taking, monkeypatch):
 
     monkeypatch.setattr(ScriptedEndpoint, "member_list", member_list)
     taken = taking({})
-    assert (taken.snapshot.member, taken.warnings) == ("m3", ("m2 did not provide a snapshot: m2 lags behind",))
+    assert (taken.snapshot.member, taken.warnings) == ("m1", ("m2 did not provide a snapshot: m2 lags behind",))
 
 
 @pytest.mark.parametrize("case", BAD)
 def test_next_member_is_tried_after_a_failure(taking, tmp_path, case):
     stream, message = BAD[case]
     taken = taking({"m2": stream})
-    assert taken.snapshot.member == "m3"
+    assert taken.snapshot.member == "m1"
     assert message in taken.warnings[0]
     assert (tmp_path / "etcd.db").read_bytes() == DATABASE + hashlib.sha256(DATABASE).digest()
 
@@ -140,16 +135,9 @@ DAMAGED = {
 
 
 @pytest.mark.parametrize("part", DAMAGED)
-def test_damaged_member_is_reported_and_not_asked_for_a_hash(taking, part):
-    hashed = []
-
-    def hash_kv(endpoint, revision):
-        hashed.append(endpoint._number)
-        return fixed_hash(endpoint, revision)
-
-    taken = taking({"m2": lambda _content: blobs(DAMAGED[part]), "m3": interrupted}, hash_kv=hash_kv)
-    assert (taken.snapshot.member, taken.damaged, hashed) == ("m1", ("m2",), [1])
-    assert "m2" in taken.warnings[0]
+def test_damaged_member_is_reported(taking, part):
+    taken = taking({"m2": lambda _content: blobs(DAMAGED[part]), "m3": interrupted})
+    assert (taken.snapshot.member, taken.damaged, taken.refusal) == ("m1", ("m2",), None)
 
 
 def test_damage_is_reported_when_no_member_provides_a_snapshot(taking, tmp_path):
@@ -158,19 +146,6 @@ def test_damage_is_reported_when_no_member_provides_a_snapshot(taking, tmp_path)
     assert refused.value.refusal.code == "snapshot_damaged"
     assert all(name in str(refused.value) for name in ("m1", "m2", "m3"))
     assert not os.listdir(tmp_path)
-
-
-@pytest.mark.parametrize(
-    ("code", "warnings"),
-    [(errors.CONNECTION_REFUSED, 1), (errors.TIMEOUT, 1), (errors.COMPACTED_REVISION, 0), (errors.UNIMPLEMENTED, 0)],
-)
-def test_hash_failure_is_reported_and_keeps_the_snapshot(taking, code, warnings):
-    def hash_kv(_endpoint, _revision):
-        raise EtcdError(code, "failed")
-
-    taken = taking({}, hash_kv=hash_kv)
-    assert [code in warning for warning in taken.warnings] == [True] * warnings
-    assert (read_snapshot(taken.snapshot.path).hash, taken.damaged) == (None, ())
 
 
 @pytest.mark.parametrize("content", [DATABASE, DAMAGED["page"]], ids=["intact", "damaged"])
@@ -195,12 +170,6 @@ def test_wrong_checksum_takes_precedence_over_damaged_pages(tmp_path):
 def test_a_directory_is_not_replaced(taking, tmp_path):
     with pytest.raises(Refused, match="Is a directory"):
         taking({}, path=tmp_path)
-
-
-@pytest.mark.parametrize("limit", ["_MAX_HASHED_BYTES", "_MAX_HASHED_KEYS"])
-def test_a_large_database_is_not_hashed(taking, monkeypatch, limit):
-    monkeypatch.setattr(snapshot, limit, 0)
-    assert taking({}).snapshot.hash is None
 
 
 def test_two_tasks_do_not_write_one_file(taking, tmp_path):

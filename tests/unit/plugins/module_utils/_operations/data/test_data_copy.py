@@ -9,6 +9,7 @@ import struct
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt import key_digests
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import Page
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_copy import digest_data, was_copied
 
 from tests.unit.plugins.module_utils._formats.database_bytes import meta_page
@@ -58,7 +59,17 @@ def test_damage_differs_from_a_file_that_cannot_be_opened(tmp_path):
         assert digest_data(str(tmp_path), 0, [699])["damage"]
     database.unlink()
     database.mkdir()
-    assert digest_data(str(tmp_path), 0, [699]) == {"digests": {}, "damage": ""}
+    unread = digest_data(str(tmp_path), 0, [699])
+    assert (unread["digests"], unread["damage"], bool(unread["problem"])) == ({}, "", True)
+
+
+@pytest.mark.parametrize("compacted", [0, 5, 300])
+def test_whole_leaves_have_the_digest_of_their_records(tmp_path, monkeypatch, compacted):
+    records = [*HISTORY, *LATER, (put_record(700)[0], b"")]
+    revisions = [300, 301, 699, 700]
+    fast = digests(tmp_path, records, revisions, compacted, per_page=3)
+    monkeypatch.setattr(Page, "packed", lambda *_arguments: b"")
+    assert fast == digests(tmp_path, records, revisions, compacted, per_page=3) != {}
 
 
 @pytest.mark.parametrize("commits", [3, 10**6])

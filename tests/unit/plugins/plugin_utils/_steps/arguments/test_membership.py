@@ -136,9 +136,13 @@ def test_wipe_sets_aside_and_deletes_only_the_data_of_its_host():
 
 def test_wipe_is_planned_with_the_data_of_each_host():
     stored = {"data": {"revision": 1, "compacted_revision": 1}}
-    step = record("removal.plan_wipe", removing(wipe_stale_data=True).context("h2"), member_data=stored)
+    step = record(
+        "removal.plan_wipe",
+        removing(wipe_stale_data=True).context("h2"),
+        member_data=lambda call: {"digests": {"1": "same"}} if "digest" in call.args else stored,
+    )
     assert arguments(step, "etcd_cluster_info", "h1") == {**connection("h1"), "expires_within_days": 0}
-    digest = {"compacted": 1, "revisions": [1], "origin": False}
+    digest = {"compacted": 1, "revisions": [1]}
     assert [(call.host, call.args) for call in step.all("member_data")] == [
         *((host, data_of(host)) for host in ("h3", "h3", "h1", "h2")),
         *((host, {**data_of(host), "digest": digest}) for host in ("h3", "h1", "h2")),

@@ -43,9 +43,11 @@ def test_password_file_of_another_tool_is_used_unless_a_password_is_given(passwo
 
 
 def test_check_compares_the_members_before_their_hashes():
-    step = record("reports.compare", cluster("check", check_hashes=True).context("h2"))
+    run = cluster("check", check_hashes=True)
+    run.host("h3")["data_dir"]["member_id"] = None
+    step = record("reports.compare", run.context("h2"))
     assert [call.args for call in step.calls] == [
-        {**INFO, "desired_members": MEMBERS, "hash": False},
+        {**INFO, "desired_members": MEMBERS},
         {**INFO, "desired_members": MEMBERS, "hash": True},
     ]
 

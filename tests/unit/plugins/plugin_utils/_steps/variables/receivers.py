@@ -10,6 +10,8 @@ from tests.unit.plugins.module_utils._core.role.runs import HOSTS, move
 from tests.unit.plugins.plugin_utils._steps.states import renewing, restoring, with_backup, with_logs
 from tests.unit.plugins.plugin_utils._steps.variables.receiver import Receiver, file, module, result
 
+_LARGE_MEMBERS = [{**member, "db_size_in_use": 2**30} for member in default_result("etcd_cluster_info", {})["members"]]
+
 
 def _new_host(run):
     run.make_new()
@@ -153,7 +155,13 @@ RESTORE = Receiver(
 RECOVERY_PLAN = Receiver("recover", "recover.plan_recovery", module("etcd_recovery_plan"), _data_read)
 ALARMS = Receiver("maintain", "maintenance.disarm_alarms", module("etcd_alarm"))
 DEFRAG = Receiver("maintain", "maintenance.defragment", module("etcd_defrag"))
-CHECK = Receiver("check", "reports.compare", module("etcd_cluster_info", -1))
+CHECK = Receiver(
+    "check",
+    "reports.compare",
+    module("etcd_cluster_info", -1),
+    _new_host,
+    answers={"etcd_cluster_info": {"members": _LARGE_MEMBERS}},
+)
 MONITORING = Receiver(
     "monitor",
     "reports.write_monitoring_files",

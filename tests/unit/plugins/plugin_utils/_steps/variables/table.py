@@ -88,7 +88,7 @@ ROWS = {
     "before_reboot_tasks": ("/tasks.yml", to.REBOOT_GATE.gets("state", "stoppable")),
     "reboot_options": ({"reboot_timeout": 1000}, to.LEASE.gets("ttl", 2420)),
     # Maintenance and monitoring
-    "check_hashes": ("no", to.CHECK.gets("hash", False)),
+    "check_hashes": ("yes", to.CHECK.gets("hash", True)),
     "maintain_schedule": ("monthly", to.MAINTAIN_TIMER.gets("OnCalendar", "monthly")),
     "defrag_threshold": ("20", to.DEFRAG.gets("threshold", 20), to.MAINTAIN_JOB.gets("defrag_threshold", 20)),
     "defrag_min_size": ("2MiB", to.DEFRAG.gets("min_size", 2**21), to.MAINTAIN_JOB.gets("defrag_min_size", 2**21)),

@@ -80,7 +80,7 @@ def test_the_firewall_stays_closed_for_loopback_listeners():
 
 def test_the_backup_before_a_restore_deletes_no_other():
     backup = desired("restore", backup_keep=1, backup_keep_days=1)["backup"]
-    assert backup["keep"] > 1000
+    assert backup["keep"] is None
     assert not backup["keep_days"]
 
 
