@@ -32,6 +32,7 @@ from ..module_utils._operations.backup.snapshot_input import open_snapshot, refu
 from ..module_utils._operations.backup.snapshot_records import record_warnings, snapshot_data
 from ..module_utils._operations.backup.verification import path_error
 from ..module_utils._operations.cluster.exceptions import Refused
+from ..module_utils._operations.host import git_ignore
 from ..module_utils._operations.host.job_status import update_last_run
 from ..plugin_utils import _drill, _plaintext
 from ..plugin_utils._action import Action, Result
@@ -113,6 +114,7 @@ class ActionModule(Action):
                 raise Refused(refusal)
         if self._task.check_mode:
             return {**host_result, "diff": _backup_diff(f"a new file in {directory}")}
+        git_ignore.ignore_directory(directory, git_ignore.BACKUPS)
         size = host_result["snapshot"]["size"]
         if not recipients:
             with staging_file(directory, size) as path:
@@ -181,7 +183,7 @@ class ActionModule(Action):
         self._fixup_perms2((self._connection._shell.tmpdir, staging))
         outcome = self._run_on_host(arguments, task_vars)
         error = None if outcome.get("rehearsed") else outcome["msg"]
-        os.makedirs(arguments["dest"], mode=0o700, exist_ok=True)
+        git_ignore.ignore_directory(arguments["dest"], git_ignore.BACKUPS)
         _warn(update_last_run(arguments["dest"], rehearsal_status(path, error), snapshot.peer_addresses))
         return {**outcome, **snapshot_fields, "failed": bool(error)}
 
@@ -210,7 +212,8 @@ def _finish_backup(snapshot: Snapshot, host_result: Result, arguments: Result, c
     result = {**host_result, "snapshot": snapshot_data(snapshot), "removed": [], "diff": _backup_diff(snapshot.path)}
     failure = host_result["msg"] if "refusal" in host_result else None
     rehearsal_error = failure if arguments.get("rehearse_with") and not host_result["rehearsed"] else None
-    offsite_error = copy_offsite(arguments["offsite_command"], snapshot, arguments.get("offsite_timeout", 0), context)
+    timeout = arguments.get("offsite_timeout", 0)
+    offsite_error = copy_offsite(arguments["offsite_command"], snapshot.path, timeout, context)
     status = {"offsite_error": offsite_error, "damaged_members": host_result["damaged_members"]}
     if rehearsal_error or host_result["rehearsed"]:
         status.update(rehearsal_status(snapshot.path, rehearsal_error))

@@ -31,7 +31,7 @@ options:
     type: str
     default: "0700"
   gitignore:
-    description: The path of a file to write that excludes its directory from Git.
+    description: A directory whose CAs Git must ignore.
     type: path
   create:
     description: The paths of the CAs, without a suffix. An existing file is never replaced.

@@ -101,8 +101,8 @@ DATA_FAULTS = (
     _in_module(
         "scheduled_backup",
         "a timer uploads the unencrypted backup",
-        "copy_offsite(command, encrypted,",
-        "copy_offsite(command, snapshot,",
+        "copy_offsite(command, encrypted.path,",
+        "copy_offsite(command, snapshot.path,",
     ),
     _in_module(
         "scheduled_backup",

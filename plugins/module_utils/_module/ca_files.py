@@ -11,6 +11,7 @@ import stat
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.common.validation import check_type_path
 
+from .._operations.host import git_ignore
 from .._operations.host.atomic import flush, rename, replacing
 from .._operations.tls.ca_key import UnusableKey
 from .._operations.tls.issuing import Signer, ca_certificate, encrypted_key, new_ca_key
@@ -62,7 +63,7 @@ def _apply_changes(module: AnsibleModule, missing_cas: list[str], renames: list[
     if params["directory"]:
         _make_directory(module, params["directory"])
     if params["gitignore"]:
-        _write_file(module, params["gitignore"], "*\n", "0644", group=None)
+        git_ignore.ignore_directory(params["gitignore"], git_ignore.CAS)
     for path in params["restrict"]:
         owner_only_mode = stat.S_IMODE(os.stat(path).st_mode) & ~(stat.S_IRWXG | stat.S_IRWXO)
         os.chmod(path, owner_only_mode)

@@ -84,13 +84,13 @@ class Backup(Job):
         command = self.settings["offsite_command"]
         timeout = self.settings["offsite_timeout"]
         if not (command and self.settings["recipients"]):
-            return copy_offsite(command, snapshot, timeout)
+            return copy_offsite(command, snapshot.path, timeout)
         directory = os.path.join(self.settings["directory"], _UPLOAD_DIRECTORY)
         # A killed run leaves its copy.
         shutil.rmtree(directory, ignore_errors=True)
         try:
             encrypted = store_encrypted(snapshot, directory, self.settings["recipients"])
-            return copy_offsite(command, encrypted, timeout)
+            return copy_offsite(command, encrypted.path, timeout)
         except (Refused, OSError) as problem:
             return error_text(problem)
         finally:

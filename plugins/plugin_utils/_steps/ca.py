@@ -62,9 +62,7 @@ def _key_access(step: Step) -> Result:
 
 def _directory_options(run: Run, path: str) -> Result:
     """Returns the options with which ca_files creates the directory `path`."""
-    # Only once, so that the user can delete the file to keep the CAs in Git.
-    gitignore = None if run.ca["exists"] else f"{run.options['ca_dir']}/.gitignore"
-    return {"directory": path, "directory_mode": run.ca["access"]["directory"], "gitignore": gitignore}
+    return {"directory": path, "directory_mode": run.ca["access"]["directory"], "gitignore": run.options["ca_dir"]}
 
 
 @writes(CA_HOST)

@@ -16,6 +16,7 @@ from ...module_utils._core.role.data.restore_source import older_backups_text
 from ...module_utils._operations.backup.backups import staging_file, store_snapshot, verify_fetched
 from ...module_utils._operations.backup.encrypted import store_encrypted
 from ...module_utils._operations.backup.verification import path_error
+from ...module_utils._operations.host import git_ignore
 from ...module_utils._operations.keys.history import search_history
 from .. import _plaintext
 from .._action import Result
@@ -63,8 +64,7 @@ def _save_and_list(step: Step) -> Result:
 def _stored_snapshot(step: Step, directory: str) -> t.Iterator[tuple[str, str]]:
     """Stores a new snapshot in the directory, encrypted for any recipients. Yields its path and a plain file."""
     recipients = step.run.options["backup_recipients"]
-    # The backup directory is private too, and `staging_file` would create it with the default mode.
-    Path(directory).parent.mkdir(0o700, parents=True, exist_ok=True)
+    git_ignore.ignore_directory(step.run.options["backup_dir"], git_ignore.BACKUPS)
     if not recipients:
         with staging_file(directory, 0) as path:
             stored = store_snapshot(take_snapshot(step, path), directory)

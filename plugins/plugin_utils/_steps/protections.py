@@ -1,11 +1,12 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps a run from turning off backup encryption by accident, and shows the safeguards that the run removes."""
+"""Keeps secrets from leaving in plaintext by accident, and shows the safeguards that the run removes."""
 
 from __future__ import annotations
 
 import typing as t
+from pathlib import Path
 
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.install import jobs
@@ -14,6 +15,7 @@ from ...module_utils._core.role.protection.marker import ABSENT, marker_file
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import BACKUP, STATE_DIR
 from ...module_utils._operations.backup import catalog
+from ...module_utils._operations.host import git_ignore
 from .._action import Result
 from .._scope import EACH_HOST, writes
 from .._step import Call, Step
@@ -48,6 +50,8 @@ def review(step: Step, stores_backup: bool = False, leaving: t.Container[str] = 
     """
     if stores_backup:
         check_backup(step, step.run)
+    if not (step.run.check_mode or step.run.operation.is_preview):
+        _ignore_existing_directories(step.run)
     removed = removals.removed_protections(step.run, catalog.build_listing, stores_backup, leaving)
     text = removals.removals_text(removed)
     if step.has_plan:
@@ -55,6 +59,19 @@ def review(step: Step, stores_backup: bool = False, leaving: t.Container[str] = 
     elif text:
         step.show(text)
     return {"removed_protections": [{**protection._asdict(), "hosts": hosts} for protection, hosts in removed.items()]}
+
+
+def _ignore_existing_directories(run: Run) -> None:
+    """Makes git ignore the backups, CAs and client keys that the controller already has."""
+    for client in run.options.get("clients", ()):
+        git_ignore.ignore_existing(Path(client["dest"]), git_ignore.CLIENT)
+    places = {git_ignore.BACKUPS: run.options.get("backup_dir"), git_ignore.CAS: run.options.get("ca_dir")}
+    for patterns, place in places.items():
+        if place:
+            path = Path(place)
+            # A default location also has the directories of other clusters, which may no longer exist.
+            for directory in path.parent.glob("*") if path.parent.name in ("etcd-backups", "etcd-ca") else [path]:
+                git_ignore.ignore_existing(directory, patterns)
 
 
 def review_without_plan(step: Step) -> Result:

@@ -20,6 +20,7 @@ from ...module_utils._operations.backup import snapshot_records
 from ...module_utils._operations.backup.encrypted import store_encrypted
 from ...module_utils._operations.backup.verification import path_error, read_snapshot
 from ...module_utils._operations.data.member_data import stored_key_count
+from ...module_utils._operations.host import git_ignore
 from ...module_utils._operations.restore.contents import read_contents
 from .. import _plaintext
 from .._action import Result
@@ -147,6 +148,7 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
 def _store_encrypted(run: Run, file: str) -> str:
     """Stores an encrypted copy of a snapshot in the backup directory, and returns the copy's path."""
     try:
+        git_ignore.ignore_directory(run.options["backup_dir"], git_ignore.BACKUPS)
         return store_encrypted(read_snapshot(file), run.options["backup_dir"], run.options["backup_recipients"]).path
     except OSError as error:
         raise path_error(run.options["backup_dir"], error) from error

@@ -9,7 +9,6 @@ They stop no member until all hosts have the new data beside the old.
 from __future__ import annotations
 
 import typing as t
-from pathlib import Path
 
 from ...module_utils._core.records.snapshots import Restored
 from ...module_utils._core.refusals.refusal import LATER_WRITES_EXIST
@@ -22,6 +21,7 @@ from ...module_utils._core.role.run.group import first_host, query_host
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
 from ...module_utils._core.state.hosts import DATA
+from ...module_utils._operations.host import git_ignore
 from ...module_utils._operations.host.atomic import replace_file
 from ...module_utils._operations.restore.restore_records import record_file
 from .. import _leases
@@ -155,7 +155,7 @@ def record_revision(step: Step) -> Result:
     path = revision.controller_file(run)
     try:
         if path and step.may_write and step.host == first_host(run):
-            Path(path).parent.mkdir(0o700, parents=True, exist_ok=True)
+            git_ignore.ignore_directory(run.options["backup_dir"], git_ignore.BACKUPS)
             replace_file(path, text, 0o600)
     except OSError as error:
         step.warn(f"Cannot write {path}: {error.strerror}. A later restore on other hosts may lower the revision.")

@@ -12,7 +12,7 @@ import typing as t
 
 from ..._core.archive.increments import parse_name
 from ..backup import age
-from ..backup.offsite import copy_file_offsite
+from ..backup.offsite import copy_offsite
 from ..host.atomic import remove_tree
 from .store import Store
 
@@ -49,7 +49,7 @@ def upload(store: Store, name: str, destination: Destination) -> str | None:
             store.require_room(os.path.getsize(path))
             encrypt = _encrypted_increment if parse_name(name) else _encrypted_backup
             path = encrypt(path, directory, destination.recipients)
-        return copy_file_offsite(destination.command, path, os.path.getsize(path), destination.timeout)
+        return copy_offsite(destination.command, path, destination.timeout)
     finally:
         remove_tree(directory)
 

@@ -14,24 +14,11 @@ from ..._core.options.offsite_command import problem_of
 from ..._core.refusals.advice import PLAYBOOK, Advice, wording
 from ..host.user_command import run_user_command
 
-if t.TYPE_CHECKING:
-    from ..._core.backup.snapshots import Snapshot
 
+def copy_offsite(command: t.Sequence[str], path: str, timeout: float, context: str = PLAYBOOK) -> str | None:
+    """Runs the user's off-site command, if any, with `{path}` and `{name}` filled in for this file. Raises OSError.
 
-def copy_offsite(command: t.Sequence[str], snapshot: Snapshot, timeout: float, context: str = PLAYBOOK) -> str | None:
-    """Runs the user's off-site command for a snapshot. Returns why the command failed, or None.
-
-    The text omits the arguments, which may contain secrets.
-    """
-    return copy_file_offsite(command, snapshot.path, snapshot.size, timeout, context)
-
-
-def copy_file_offsite(
-    command: t.Sequence[str], path: str, size: int, timeout: float, context: str = PLAYBOOK
-) -> str | None:
-    """Runs the user's off-site command, if any, with `{path}` and `{name}` filled in for this file.
-
-    Returns why the command failed, or None.
+    Returns why the command failed, or None. The text omits the arguments, which may contain secrets.
     """
     if not command:
         return None
@@ -41,6 +28,6 @@ def copy_file_offsite(
         return f"The command was not run. {problem}"
     placeholders = {"path": path, "name": os.path.basename(path)}
     arguments = [re.sub(r"\{(path|name)\}", lambda match: placeholders[match[1]], word) for word in command]
-    seconds = offsite_seconds(size, timeout)
+    seconds = offsite_seconds(os.path.getsize(path), timeout)
     option = wording(Advice("offsite_timeout", "etcd_cluster_backup_offsite_timeout"), context)
     return run_user_command(arguments, seconds, f"Check the destination, or raise {option}")

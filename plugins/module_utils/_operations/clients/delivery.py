@@ -14,6 +14,7 @@ from dataclasses import dataclass
 
 from ..._client.errors import PREFLIGHT_FAILED, RESTART_FAILED, EtcdError
 from ..._core.config.client_config import manifest_problem, with_flags
+from ..host import git_ignore
 from ..host.atomic import remove
 from ..host.file_facts import read_text_if_exists
 from ..host.host_files import Access, Difference, Directory, File, ensure_files
@@ -103,6 +104,8 @@ class Delivery:
             marker_text = _OPTIONAL if is_reload_optional else _REQUIRED
             marker_files.append(File(self._reload_marker, marker_text.encode(), _own_access(0o644)))
         ensure_files(self._directories, marker_files)
+        if self._files:
+            git_ignore.ignore_files(self._client.directory, git_ignore.CLIENT)
         ensure_files([], self._files)
         problem = None
         if self.needs_reload:

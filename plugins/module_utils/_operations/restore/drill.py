@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import sys
 import time
@@ -26,10 +27,11 @@ from ..._core.state.versions import minor_of
 from ..archive.bucket import Selected
 from ..archive.bundle import increments_in
 from ..backup.backups import staged_replacement
-from ..backup.snapshot_records import read_record, write_record
+from ..backup.snapshot_records import SUFFIX, read_record, write_record
 from ..backup.staging import copy_privately
 from ..cluster.exceptions import Refused
 from ..data.known_state import named_state
+from ..host import git_ignore
 from ..host.programs import binary_version, run_program, search_path
 from .point_in_time import Request, replay_backup
 from .rehearsal import rehearse
@@ -142,5 +144,8 @@ def require_output(path: str) -> None:
 def save_output(snapshot: Snapshot, path: str, origin: ReplayOrigin) -> None:
     """Replaces the file at `path` with a temporary snapshot, and writes its record. Raises Refused."""
     with staged_replacement(path) as candidate:
+        directory, name = os.path.split(path)
+        literal = re.sub(r"([][*?\\ ])", r"\\\1", name)
+        git_ignore.ignore_files(directory, (f"/{literal}", f"/{literal}{SUFFIX}", *git_ignore.STAGING))
         copy_privately(snapshot.path, candidate, may_link=True)
         write_record(snapshot._replace(path=path), replay=origin)

@@ -13,6 +13,7 @@ import typing as t
 from ..._core.tls.ca_directory import PLAIN, CaDirectory, CaKey, protection_of
 from ..._core.tls.ca_state import CA_PATHS
 from ..host.file_facts import read_text_if_exists
+from ..host.git_ignore import checkout_of
 from .ca_key import missing_package, signing_problem
 
 _OTHERS = stat.S_IRWXO
@@ -120,10 +121,8 @@ def _is_writable(path: str) -> bool:
 
 def _git_checkout(path: str) -> str:
     """Returns the git checkout that contains the CA directory; empty if there is none or git ignores the keys."""
-    for directory in _ancestors(path):
-        if os.path.exists(os.path.join(directory, ".git")):
-            return "" if _is_ignored(os.path.realpath(path)) else directory
-    return ""
+    checkout = checkout_of(path)
+    return checkout if checkout and not _is_ignored(os.path.realpath(path)) else ""
 
 
 def _is_ignored(path: str) -> bool:

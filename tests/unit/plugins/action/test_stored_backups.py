@@ -50,7 +50,9 @@ def test_backup_is_stored_and_uploaded_as_plaintext_only_without_recipients(tmp_
     expected = CIPHERTEXT if recipients else SNAPSHOT.read_bytes()
     for directory in ("local", "remote"):
         files = read_tree(tmp_path / directory)
-        assert [content for name, content in files.items() if not name.endswith(".json")] == [expected]
+        assert [content for name, content in files.items() if ".db" in name and not name.endswith(".json")] == [
+            expected
+        ]
     assert read_tree(tmp_path / "plaintext") == {}
 
 

@@ -95,7 +95,7 @@ def test_new_ca_has_its_name_lifetime_and_passphrase(tmp_path):
 def test_new_directories_and_keys_get_the_group(tmp_path, monkeypatch):
     changes = fake_function(monkeypatch, AnsibleModule, "set_group_if_different")
     directory = tmp_path / "cas/orders"
-    create_ca(directory, directory=directory, directory_mode="0750", gitignore=directory / ".gitignore", group="admins")
+    create_ca(directory, directory=directory, directory_mode="0750", gitignore=directory, group="admins")
     assert (mode_of(directory.parent), mode_of(directory)) == (0o750, 0o750)
     assert (directory / ".gitignore").read_text() == "*\n"
     assert [Path(change.path).name for change in changes if change.group == "admins"] == ["cas", "orders", "ca.key.new"]

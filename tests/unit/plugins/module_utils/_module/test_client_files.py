@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module import client_
 from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver_client_files
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.clients import access, delivery, history
 
+from tests.support.checkouts import make_checkout, staged_files
 from tests.unit.plugins.module_utils._module.host_tasks import fake_commands, fake_function, run_task
 
 FILES = {"client.env": "one\n", "ca.crt": "bundle\n"}
@@ -239,3 +240,10 @@ def test_the_history_is_saved_before_and_after_the_files_change(host, monkeypatc
     deliver_files = host.fails if fails else host.deliver
     deliver_files(CHANGED, processes={"type": "generic", "endpoints": [], "seconds": 0})
     assert saved == [FILES["client.env"], CHANGED["client.env"]]
+
+
+def test_git_stages_neither_the_key_nor_the_password(tmp_path):
+    host = Host(make_checkout(tmp_path))
+    host.deliver({"ca.crt": "bundle"}, secrets={"client.env": "password", "etcd3.yml": "password"}, reload_command=[])
+    (host.dest / "client.key").touch()
+    assert staged_files(tmp_path) == ["client/.gitignore", "client/ca.crt"]

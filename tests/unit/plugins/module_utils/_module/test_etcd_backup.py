@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_s
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import drill
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.compared_replay import Replayed
 
+from tests.support.checkouts import make_checkout, staged_files
 from tests.support.trees import read_tree, write_tree
 from tests.unit.plugins.module_utils._module import test_etcd_data_dir_snapshot as stopped
 from tests.unit.plugins.module_utils._module.host_tasks import (
@@ -264,6 +265,22 @@ def test_drill_fails_for_old_data_and_for_a_time_far_ahead(tmp_path, drilling, n
     result = drilling(now=START + now, max_age=100, output=tmp_path / "latest.db")
 
     assert (code_of(result), (tmp_path / "latest.db").exists(), "drill" in result) == (code, code is None, True)
+
+
+def test_git_stages_no_backup(tmp_path):
+    checkout = make_checkout(tmp_path / "checkout")
+    back_up(tmp_path, check_mode=True, dest=checkout / "backups")
+    assert not (checkout / "backups").exists()
+    assert back_up(tmp_path, dest=checkout / "backups")["changed"]
+    assert staged_files(checkout) == []
+
+
+@pytest.mark.parametrize("name", ["latest.db", "#a [b]*.db"])
+def test_git_does_not_stage_the_output_of_a_drill(tmp_path, drilling, name):
+    checkout = make_checkout(tmp_path / "checkout")
+    (checkout / "other.db").touch()
+    assert drilling(output=checkout / name)["changed"]
+    assert staged_files(checkout) == [".gitignore", "other.db"]
 
 
 @pytest.mark.option("output")

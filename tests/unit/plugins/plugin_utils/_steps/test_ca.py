@@ -56,7 +56,7 @@ def test_cas_are_created_only_if_there_are_none():
     assert play("ca.create", renewing(with_ca("main")).context()).outcome == "idle"
     args = play("ca.create", renewing(with_ca("main", exists=False)).context(ca_passphrase="phrase")).args("ca_files")
     assert (args["create"], args["mode"], args["passphrase"]) == (["/ca/ca", "/ca/peer-ca"], "0600", "phrase")
-    assert args["gitignore"] == "/ca/.gitignore"
+    assert args["gitignore"] == "/ca"
 
 
 @pytest.mark.parametrize(("name", "key", "notes"), [("ca", None, 1), ("peer-ca", "content of /ca/peer-ca.key", 0)])

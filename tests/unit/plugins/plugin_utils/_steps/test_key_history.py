@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys impor
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import key_history, protections
 
 from tests.support.age_keys import new_key
+from tests.support.checkouts import staged_files
 from tests.support.module_results import EMPTY_HISTORY
 from tests.support.recorder import Recorder
 from tests.support.stored_history import StoredHistory
@@ -52,7 +53,7 @@ def save(directory, answer=None, **options):
 
 
 def files_in(directory):
-    return sorted(path for path in directory.rglob("*") if path.is_file())
+    return sorted(path for path in directory.rglob("*") if path.is_file() and path.name != ".gitignore")
 
 
 @pytest.mark.parametrize("name", ["restore_from", "restore_until", "restore_revision", "restore_keys"])
@@ -74,7 +75,8 @@ def test_the_snapshot_comes_first_and_retention_does_not_count_it(tmp_path, monk
         "etcd_cluster_restore_keys=/orders/*",
     ]
     assert catalog.all_backups(str(directory)) == []
-    assert {stat.S_IMODE(path.stat().st_mode) for path in (directory, *directory.rglob("*"))} == {0o600, 0o700}
+    assert {stat.S_IMODE(path.stat().st_mode) for path in (directory, *directory.rglob("[!.]*"))} == {0o600, 0o700}
+    assert staged_files(directory) == []
 
 
 def test_a_later_run_lists_the_earlier_snapshot_and_the_backups(tmp_path):

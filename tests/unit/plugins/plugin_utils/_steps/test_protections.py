@@ -4,6 +4,7 @@
 """Encryption ends only on request, and a plan shows the protections that it removes."""
 
 import hashlib
+from unittest import mock
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.protection import removals
@@ -11,7 +12,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.protection.
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.drift_findings import drift_findings
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import protections
 
+from tests.support.checkouts import make_checkout, staged_files
 from tests.support.module_results import default_result, error
+from tests.support.trees import write_tree
 from tests.unit.plugins.module_utils._core.role.data.test_uninstall import stopped
 from tests.unit.plugins.module_utils._core.role.install.test_jobs import FILES, RUNNING, installed
 from tests.unit.plugins.module_utils._core.role.instances import instance
@@ -384,3 +387,15 @@ def test_a_timer_on_another_tools_cluster_needs_the_choice():
 def test_a_restore_without_the_choice_keeps_its_backup_on_the_controller():
     step = play("backup.take", Run("restore", backup_offsite_command=UPLOAD).context())
     assert (step.outcome, step.calls[0].args["offsite_command"], len(step.warnings)) == ("ok", [], 1)
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "check_mode", "is_ignored"), [("main", False, True), ("main", True, False), ("plan", False, False)]
+)
+def test_existing_directories_are_ignored_by_git(tmp_path, entry_point, check_mode, is_ignored):
+    secrets = ["app/client.key", "etcd-backups/gone/2025-01-01T00-00-00Z.db", "keys/ca.key"]
+    write_tree(make_checkout(tmp_path), dict.fromkeys(secrets, b""))
+    run = Run(entry_point, check_mode, backup_dir=f"{tmp_path}/etcd-backups/orders", ca_dir=f"{tmp_path}/keys")
+    run.of["h1"]["options"]["clients"] = [{"dest": f"{tmp_path}/app"}]
+    protections.review(mock.Mock(run=run.context()))
+    assert staged_files(tmp_path) == ([] if is_ignored else secrets)

@@ -124,7 +124,7 @@ def test_the_first_host_of_a_real_run_records_the_revision_on_the_controller(tmp
     run = restoring(backup_dir=str(tmp_path / "new"), check_mode=check_mode)
     step = play("restore.record_revision", run.context(host, staged_data={**STAGED, "revision": 77}))
     assert step.args("etcd_host_files")["files"][0]["content"] == "77\n"
-    assert [path.read_text() for path in tmp_path.glob("new/.*")] == texts
+    assert [path.read_text() for path in tmp_path.glob("new/.restored*")] == texts
 
 
 def test_a_client_is_asked_to_reload():

@@ -17,7 +17,7 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
 from tests.unit.plugins.plugin_utils._steps.states import renewing
 
 KEY_ACCESS = {"passphrase": "ca-secret", "mode": "0640", "group": "admins"}
-NEW_DIRECTORY = {**KEY_ACCESS, "directory": "/ca", "directory_mode": "0750", "gitignore": "/ca/.gitignore"}
+NEW_DIRECTORY = {**KEY_ACCESS, "directory": "/ca", "directory_mode": "0750", "gitignore": "/ca"}
 SIGNING = {"organization": "orders", "passphrase": "ca-secret"}
 
 
@@ -112,6 +112,7 @@ def test_rotation_deletes_only_unfinished_cas_and_creates_new_ones_beside_the_ol
         "/ca/new-signing",
     ]
     assert step.args("ca_files") == {
+        "gitignore": "/ca",
         **KEY_ACCESS,
         "directory": "/ca/new-prepared",
         "directory_mode": "0750",
