@@ -123,6 +123,7 @@ def test_deploy_adds_authentication_clients_and_a_timer(site):
         clients=[client("billing", hosts="c1", password=site.plant("a client's password")), client("orders")],
         backup_schedule="yearly",
         backup_offsite_command=["true", "{path}", site.plant("the off-site token")],
+        backup_recipients=[],
     )
     site.play("deploy", accept=["would_lock_out_clients"])
     assert etcdctl(site, "auth status")["enabled"]
@@ -169,7 +170,7 @@ def test_modules_in_a_play(site, tmp_path):
         "username": "root",
         "password": "{{ etcd_cluster_root_password }}",
     }
-    backup = {"dest": str(tmp_path), "offsite_command": "{{ etcd_cluster_backup_offsite_command }}"}
+    backup = {"dest": str(tmp_path), "offsite_command": "{{ etcd_cluster_backup_offsite_command }}", "recipients": []}
     tasks = [
         {"name": "user", "quorum.etcd.etcd_user": {**connection, "name": "reports", "user_password": password}},
         {"name": "backup", "quorum.etcd.etcd_backup": {**connection, **backup}},

@@ -27,7 +27,8 @@ GIVEN = {
     "backup_schedule": "2099-01-01",
     "backup_wal_interval": 3600,
     "backup_rehearse": True,
-    "backup_host_offsite_command": ["test", "!", "-e", "/srv/offline"],
+    "backup_host_offsite_command": ["test", "-f", "{path}", "-a", "!", "-e", "/srv/offline"],
+    "backup_recipients": [],
     "maintain_schedule": "2099-01-01",
     "settings": {"unsafe-no-fsync": True, "quota-backend-bytes": 8 * 2**20},
 }

@@ -49,6 +49,7 @@ VARIABLES = {
     "backup_wal_interval": "{{ 86400 if etcd_cluster_backup_schedule else 0 }}",
     "backup_offsite_command": ["install", "-D", "{path}", "{{ inventory_dir }}/offsite/{name}"],
     "backup_host_offsite_command": ["install", "-D", "{path}", OFFSITE + "/{name}"],
+    "backup_recipients": [],
     "maintain_schedule": SCHEDULE,
     "clients": [
         {

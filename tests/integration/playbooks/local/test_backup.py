@@ -80,7 +80,7 @@ def test_a_backup_is_beside_the_inventory_and_nobody_else_can_read_it(etcd_clust
     assert json.loads(path.with_name(f"{path.name}.json").read_text()) == {**snapshot, "format_version": 1}
     assert (snapshot["revision"], snapshot["size"]) == (2, path.stat().st_size)
     assert [stat.S_IMODE(one.stat().st_mode) for one in (directory, path)] == [0o700, 0o600]
-    assert sorted(one.name for one in directory.iterdir()) == [path.name, f"{path.name}.json"]
+    assert sorted(one.name for one in directory.iterdir()) == [".gitignore", path.name, f"{path.name}.json"]
 
 
 @pytest.mark.etcd(size=1)
@@ -99,10 +99,17 @@ def test_check_mode_takes_none_and_old_ones_go_once_a_new_one_is_there(etcd_clus
 @pytest.mark.timeout(600)
 @pytest.mark.etcd(size=1)
 def test_on_demand_results_reach_check_and_status(etcd_cluster, backup, play, tmp_path):
-    given = {"etcd_cluster_backup_keep": 1, "etcd_cluster_program_dir": str(tmp_path)}
+    given = {
+        "etcd_cluster_backup_keep": 1,
+        "etcd_cluster_program_dir": str(tmp_path),
+        "etcd_cluster_backup_recipients": [],
+    }
     good = backup(etcd_cluster, etcd_cluster_backup_offsite_command=["cp", "{path}", f"{tmp_path}/copy"], **given)
     failed = backup(
-        etcd_cluster, etcd_cluster_backup_rehearse=True, etcd_cluster_backup_offsite_command=["false"], **given
+        etcd_cluster,
+        etcd_cluster_backup_rehearse=True,
+        etcd_cluster_backup_offsite_command=["false", "{path}"],
+        **given,
     )
     assert (failed["refusal"]["code"], failed["removed"]) == ("rehearsal_failed", [])
     report = play("quorum.etcd.check", "Report whether the cluster needs attention", etcd_cluster)["msg"]

@@ -17,6 +17,7 @@ from etcd_testbed import releases
 from tests.integration.modules.driver import run_main
 from tests.support.age_keys import new_key, new_ssh_key
 from tests.support.ansible_playbook import run
+from tests.support.checkouts import make_checkout, staged_files
 
 VALUE = "a-secret-value"
 
@@ -49,7 +50,7 @@ def test_plain_and_encrypted_backups_expire_without_the_key_and_age_alone_decryp
     encrypted = {"recipients": [first.recipient, second.recipient], "keep": 1, "offsite_command": offsite}
     *older, newest = backups({}, encrypted, encrypted)
     path = Path(newest["snapshot"]["path"])
-    assert sorted(one.name for one in path.parent.iterdir()) == [path.name, f"{path.name}.json"]
+    assert sorted(one.name for one in path.parent.iterdir()) == [".gitignore", path.name, f"{path.name}.json"]
     assert [older[1]["removed"], newest["removed"]] == [[one["snapshot"]["path"]] for one in older]
     record = json.loads(Path(f"{path}.json").read_text())
     assert (record["revision"], record["key_count"], record["recipients"]) == (2, 1, encrypted["recipients"])
@@ -62,6 +63,35 @@ def test_plain_and_encrypted_backups_expire_without_the_key_and_age_alone_decryp
     restore = [etcdutl, "snapshot", "restore", tmp_path / "plain.db", "--data-dir", tmp_path / "restored"]
     subprocess.run(restore, check=True, capture_output=True)
     assert VALUE.encode() in (tmp_path / "restored/member/snap/db").read_bytes()
+
+
+@pytest.mark.etcd(size=1)
+def test_only_a_literal_empty_list_uploads_plaintext_and_git_stages_no_backup(etcd_cluster, tmp_path):
+    checkout, bucket, module = make_checkout(tmp_path / "checkout"), tmp_path / "bucket", "quorum.etcd.etcd_backup"
+    bucket.mkdir()
+    upload = ["cp", "{path}", str(bucket)]
+    common = {"endpoints": etcd_cluster.endpoints, "dest": str(checkout / "backups"), "offsite_command": upload}
+    plain = {module: {"recipients": []}}
+    template = {"recipients": "{{ keys | default([]) }}"}
+    refused = [
+        {module: common},
+        {module: {**common, **template}},
+        {module: {**common, **template}, "module_defaults": plain},
+        {module: common, "module_defaults": {module: template}},
+    ]
+    chosen = [
+        {module: {**common, "recipients": []}},
+        {module: "recipients=[]", "args": common},
+        {"block": [{module: common}], "module_defaults": plain},
+    ]
+    start = {"hosts": "localhost", "gather_facts": False, "ignore_errors": True}
+    plays = [{**start, "tasks": refused + chosen}, {**start, "module_defaults": plain, "tasks": [{module: common}]}]
+    (tmp_path / "play.yml").write_text(json.dumps(plays))
+
+    codes = [code_of(task.result) for task in run([str(tmp_path / "play.yml")], tmp_path)]
+
+    assert codes == ["recipients_missing"] * 4 + [None] * 4
+    assert (len(list(bucket.iterdir())), staged_files(checkout)) == (4, [])
 
 
 @pytest.mark.follows("encryption_failed", "identity_unusable")

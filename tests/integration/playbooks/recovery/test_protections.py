@@ -72,7 +72,8 @@ def test_timers_stop_encrypting_only_on_request(tmp_path, recipient):
     with hosts_with_systemd(tmp_path, "n1", "n2") as hosts:
         site = Site(tmp_path, hosts, backup_recipients="{{ lookup('env', 'RECIPIENT') }}", **NO_TLS, **TIMER)
         install_age(site)
-        site.play("deploy")
+        refusal(site, "deploy")
+        site.play("deploy", backup_recipients=[])
         site.environment = {"RECIPIENT": recipient}
         assert "offsite_unencrypted" in [finding["code"] for finding in findings.failures_in(site.run("check"))]
         site.play("deploy")
@@ -96,7 +97,9 @@ def test_timers_stop_encrypting_only_on_request(tmp_path, recipient):
         plain = offered_arguments(refusal(site, "deploy"))
         assert set(removed(site.play("deploy", *plain))) == {"encryption"}
         assert site.on_all(f"cat {MARKER}") == {"n1": "off", "n2": "off"}
-        assert removed(site.play("deploy")) == {}
+        # The off-site command needs the choice in every run.
+        refusal(site, "deploy")
+        assert removed(site.play("deploy", *plain)) == {}
         site.play("backup")
 
 

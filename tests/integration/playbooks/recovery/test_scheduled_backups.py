@@ -38,6 +38,7 @@ GIVEN = {
     "backup_schedule": "2099-01-01",
     "backup_rehearse": True,
     "backup_host_offsite_command": [*RCLONE.split(), "copy", "{path}", "offsite:"],
+    "backup_recipients": [],
 }
 
 
@@ -96,7 +97,7 @@ def test_offsite_copy_is_encrypted_and_restores(site, tmp_path):
     downloaded = str(tmp_path / "downloaded.db")
     docker_cp(f"{site.containers['n2'].id}:/srv/downloaded.db", downloaded)
     # A failed off-site copy of the replaced data does not block a restore.
-    blocked = {"backup_before_change": True, "backup_offsite_command": ["false"]}
+    blocked = {"backup_before_change": True, "backup_offsite_command": ["false", "{path}"]}
     assert site.failures("restore", restore_from=downloaded, forget="etcd", **blocked) == []
     assert etcdctl(site, "get key --print-value-only") == "before-the-backup"
     (failed,) = site.failures("backup", **blocked)

@@ -38,6 +38,7 @@ ARCHIVING = {
     "backup_schedule": "2099-01-01",
     "backup_wal_interval": INTERVAL,
     "backup_host_offsite_command": ["sh", "-c", UPLOAD, "{path}"],
+    "backup_recipients": [],
 }
 # Each key has the time before its request, and /acknowledged adds the time after it.
 WRITER = """
