@@ -17,6 +17,7 @@ from tests.integration.modules.restoring import keys_served_from
 from tests.integration.playbooks.recovery import minio
 from tests.integration.playbooks.recovery.test_wal_archive import from_archive
 from tests.support.ansible_playbook import ROOT
+from tests.support.checkouts import staged_files
 from tests.support.next_steps import arguments_in, step_of
 from tests.support.printed_commands import run_in_shell
 from tests.support.site import Site, hosts_with_systemd
@@ -25,10 +26,12 @@ from tests.support.tested_releases import ETCD_3_6
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(2400)]
 
 PAGE = (ROOT / "docs/guides/total-loss.md").read_text()
+PRIVATE = "~/etcd-private"
 NAMES = ("n1", "n2", "n3")
 GENERATIONS = ("old", "new", "newer")
 # What the page says to keep. The CA directory is lost on purpose.
-KEPT = ("identity.txt", "recipients.txt", "rclone.conf", "offsite.yml", "group_vars")
+KEPT = ("recipients.txt", "group_vars")
+KEPT_PRIVATELY = ("identity.txt", "rclone.conf")
 # The first start may only wait for a run that the timer has begun earlier.
 ARCHIVE_NOW = "systemctl reset-failed etcd-archive; systemctl start etcd-archive; systemctl start etcd-archive"
 ETCDCTL = "cd /etc/etcd/pki; /opt/etcd/etcdctl --cacert ca.crt --cert client.crt --key client.key"
@@ -48,14 +51,19 @@ class Operator(Site):
         self.inventory = self.folder / "inventory.yml"
         # This machine's own settings for S3 and proxies must not apply to the test host.
         self.environment = {"AWS_CA_BUNDLE": "", "NO_PROXY": "*", "no_proxy": "*"}
+        self.private = folder / f"{generation}-private"
         self.write_inventory()
 
     def type(self, commands, succeeds=True):
+        commands = commands.replace(PRIVATE, str(self.private))
         programs = releases.find(ETCD_3_6).etcd.parent
         return run_in_shell(self, f"set -e; cd {self.folder}; PATH={programs}:$PATH\n{commands}", succeeds)
 
     def follow(self, heading, succeeds=True):
         return "".join(self.type(commands, succeeds) for commands in blocks(heading))
+
+    def offsite_play(self):
+        return blocks("Before a loss", "yaml")[1].replace(PRIVATE, str(self.private))
 
     def etcdctl(self, arguments, attempts=1):
         login = f"--endpoints https://127.0.0.1:2379 --user root:{self.variables['root_password']}"
@@ -74,6 +82,10 @@ class Operator(Site):
             container.remove(force=True)
         for name in KEPT:
             shutil.move(self.folder / name, successor.folder)
+        successor.private.mkdir()
+        for name in KEPT_PRIVATELY:
+            shutil.move(self.private / name, successor.private)
+        (successor.folder / "offsite.yml").write_text(successor.offsite_play())
         (self.folder / "terminal.log").rename(self.folder.with_suffix(".log"))
         shutil.rmtree(self.folder)
 
@@ -85,10 +97,10 @@ def set_up(operator, url):
     values = {"https://s3.example.com": url, "ACCESS_KEY": minio.ACCESS_KEY, "SECRET_KEY": minio.SECRET_KEY}
     for example, value in values.items():
         configuration = configuration.replace(example, value)
-    variables, play = blocks("Before a loss", "yaml")
+    (operator.private / "rclone.conf").write_text(configuration)
     (operator.folder / "group_vars").mkdir()
-    for name, text in {"rclone.conf": configuration, "group_vars/etcd.yml": variables, "offsite.yml": play}.items():
-        (operator.folder / name).write_text(text)
+    (operator.folder / "group_vars/etcd.yml").write_text(blocks("Before a loss", "yaml")[0])
+    (operator.folder / "offsite.yml").write_text(operator.offsite_play())
     operator.type(deploy)
 
 
@@ -110,8 +122,8 @@ def lose_one_host_early(operator):
 
 def try_before_restoring(operator):
     """Nothing here may change a host."""
-    download = operator.folder / "download"
-    options = {"backup_identity": str(operator.folder / "identity.txt"), "restore_until": "end"}
+    download = operator.private / "download"
+    options = {"backup_identity": str(operator.private / "identity.txt"), "restore_until": "end"}
     operator.shell("n3", "chmod 600 /etc/etcd/rclone.conf")
     unprepared = operator.failure("restore", restore_from=str(download), **options)
     assert unprepared["refusal"]["code"] == "offsite_unusable"
@@ -132,8 +144,8 @@ def expire_the_first_cluster(operator, lost_at):
     age = f"{int(time.time() - lost_at)}s"
     for commands in (*blocks("Drill"), *blocks("Expiry")):
         operator.type(re.sub(r"-age \d+d", f"-age {age}", commands))
-    operator.type("rm -r download; " + blocks("Download")[0].splitlines()[1])
-    oldest = min(path.stat().st_mtime for path in operator.folder.glob("download/*/*"))
+    operator.type(f"rm -r {PRIVATE}/download; " + blocks("Download")[0].splitlines()[1])
+    oldest = min(path.stat().st_mtime for path in operator.private.glob("download/*/*"))
     assert oldest > lost_at - 1
 
 
@@ -172,5 +184,7 @@ def test_two_losses_are_restored_from_one_bucket(tmp_path):
 
         newer.follow("Drill")
         newer.follow("Ordinary snapshot")
-        assert keys_served_from(newer.folder / "restored", ETCD_3_6, "/orders/", "root:second-secret") == orders
+        assert keys_served_from(newer.private / "restored", ETCD_3_6, "/orders/", "root:second-secret") == orders
         expire_the_first_cluster(newer, lost_at)
+        staged = {name.partition("/")[0] for name in staged_files(newer.folder)}
+        assert staged.isdisjoint({"etcd-ca", "etcd-backups", "download", "drill", "latest.db", *KEPT_PRIVATELY})
