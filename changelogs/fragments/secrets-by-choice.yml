@@ -9,3 +9,13 @@ security_fixes:
     etcd_backup - a template that yields an empty list no longer turns encryption off.
   - >-
     etcd_cluster role - the error for an invalid off-site command no longer shows its arguments.
+  - >-
+    etcd_backup, etcd_cluster role - git ignores the directories with backups, CAs and client keys, also those that
+    already exist, and the output of a drill.
+bugfixes:
+  - >-
+    etcd_cluster role - creating the CAs no longer replaces an existing ``.gitignore``, or hides other files in their
+    directory from git.
+  - >-
+    etcd_cluster role - a misspelled variable for encryption, scheduled or off-site backups, or authentication is refused
+    with ``misspelled_variable``, and so is a value in ``--extra-vars`` that ends at an unquoted space.

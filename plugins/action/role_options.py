@@ -23,7 +23,7 @@ from ..module_utils._core.role.existing.selection import reclaim_unit
 from ..module_utils._core.role.identity.directories import backup_warnings, directory_name
 from ..module_utils._core.role.install import addresses
 from ..module_utils._core.role.options.discovered import Discovered, interpret
-from ..module_utils._core.role.options.limits import check_spelling, limits_of
+from ..module_utils._core.role.options.limits import check_spelling, check_stray_text, limits_of
 from ..module_utils._core.role.options.verification import Inputs, verify_options
 from ..module_utils._core.role.run.desired import desired_state, discovery_query
 from ..module_utils._core.role.run.operations import OPERATIONS
@@ -182,7 +182,7 @@ class ActionModule(Action):
         def derive(name: str) -> t.Any:
             return self._variables.derive(name, inputs.parsed, options)
 
-        self._refuse_misspellings(options)
+        self._refuse_misspellings(options, inputs.secrets)
         self._warn_of_names(inputs.parsed)
         verified = _raise_if_refusal(verify_options(inputs, lambda: derive(_UNIT)))
         _warn(verified.warnings)
@@ -205,13 +205,13 @@ class ActionModule(Action):
             "_ansible_verbose_override": True,
         }
 
-    def _refuse_misspellings(self, options: Options) -> None:
-        """Raises Refused if a variable that would limit what the run discards appears to be misspelled."""
-        if not limits_of(options):
-            return
-        stray_text = str(self._task_vars.get(misspellings.STRAY_TEXT, ""))
-        misspelled = misspellings.misspellings(map(str, self._task_vars), extra_variables(self._loader), stray_text)
-        refusals = list(check_spelling(options, misspelled))
+    def _refuse_misspellings(self, options: Options, secrets: t.Mapping[str, t.Any]) -> None:
+        """Raises Refused if a variable that would limit a loss appears to be misspelled, or a value to be cut off."""
+        extra = extra_variables(self._loader)
+        refusals = list(check_stray_text(options)) if misspellings.STRAY_TEXT in extra else []
+        limits = limits_of(options, secrets)
+        if limits:
+            refusals += check_spelling(options, limits, misspellings.misspellings(map(str, self._task_vars), extra))
         if refusals:
             raise Refused(combine_refusals(refusals))
 

@@ -52,7 +52,8 @@ def written_argument(task: t.Any, name: str) -> t.Any:
     for owner in (*owners, play_of(task)):
         source = getattr(owner, "_ds", None)
         written = source.get("module_defaults") if isinstance(source, dict) else None
-        for defaults in reversed(written if isinstance(written, list) else [written or {}]):
+        all_defaults = written if isinstance(written, list) else [written or {}]
+        for defaults in reversed(all_defaults):
             candidates += [defaults[key] for key in defaults if key == task.resolved_action or key.startswith("group/")]
     return next((options[name] for options in candidates if isinstance(options, dict) and name in options), None)
 

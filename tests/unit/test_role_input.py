@@ -56,7 +56,8 @@ def test_the_parser_has_every_variable_with_its_documented_type():
     samples = {"bool": "y", "int": "5", "list": '["a", "b"]', "dict": "a=b"}
     for name, option in OPTIONS.items():
         if option["type"] in samples:
-            assert type(TYPES[name](samples[option["type"]])).__name__ == option["type"], name
+            sample = '["a", "{path}"]' if name.endswith("offsite_command") else samples[option["type"]]
+            assert type(TYPES[name](sample)).__name__ == option["type"], name
 
 
 def test_defaults_are_derived_from_parsed_values():

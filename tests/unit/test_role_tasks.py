@@ -225,7 +225,7 @@ def test_restore_keys_has_only_the_tasks_of_a_key_restore_whatever_the_variables
 
 def test_no_variable_of_the_role_counts_as_a_misspelling():
     registered = [task["register"] for task in TASKS if "register" in task]
-    assert misspellings.misspellings([*INTERNAL, *STATE, *registered, *parser.TYPES], parser.TYPES, "") == {}
+    assert misspellings.misspellings([*INTERNAL, *STATE, *registered, *parser.TYPES], parser.TYPES) == {}
 
 
 @pytest.mark.parametrize("name", [name for name in FILES if "always:" in (ROLE / "tasks" / name).read_text()])

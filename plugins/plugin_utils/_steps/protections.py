@@ -70,7 +70,8 @@ def _ignore_existing_directories(run: Run) -> None:
         if place:
             path = Path(place)
             # A default location also has the directories of other clusters, which may no longer exist.
-            for directory in path.parent.glob("*") if path.parent.name in ("etcd-backups", "etcd-ca") else [path]:
+            directories = path.parent.glob("*") if path.parent.name in ("etcd-backups", "etcd-ca") else [path]
+            for directory in directories:
                 git_ignore.ignore_existing(directory, patterns)
 
 

@@ -46,18 +46,15 @@ def unknown_variables(defined: t.Iterable[str]) -> list[str]:
     return warnings
 
 
-def misspellings(defined: t.Iterable[str], extra: t.Container[str], stray_text: str) -> dict[str, str]:
+def misspellings(defined: t.Iterable[str], extra: t.Container[str]) -> dict[str, str]:
     """Maps each role variable that seems misspelled, without its prefix, to the unknown name that resembles it.
 
-    `extra` has the names of the extra variables, and `stray_text` is the text in --extra-vars that is no assignment.
+    `extra` has the names of the extra variables.
     """
     by_variable = {}
     for name in _unknown_names(defined):
         if name in extra or _has_prefix(name) or _resembles_distinctive_name(name):
             by_variable[_nearest_variable(_without_prefix(name))] = name
-    for word in re.findall(r"[\w-]+", stray_text):
-        # The text may be the rest of a password, so it is not repeated.
-        by_variable[_nearest_variable(_without_prefix(word))] = "Text without = in --extra-vars"
     by_variable.pop("", None)
     return by_variable
 

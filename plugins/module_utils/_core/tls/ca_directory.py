@@ -84,7 +84,8 @@ def warnings_of(directory: CaDirectory, ca: CaState) -> t.Iterator[str]:
     if plain_keys and directory.checkout:
         yield (
             f"The CA keys in {directory.path} are not encrypted, and git does not ignore them in the checkout "
-            f"{directory.checkout}. Add them to its .gitignore, or encrypt them (etcd_cluster_ca_passphrase)."
+            f"{directory.checkout}. Add them to its .gitignore, and run git rm --cached if git tracks them, or encrypt "
+            "them (etcd_cluster_ca_passphrase)."
         )
     if directory.exposed:
         yield (

@@ -79,9 +79,11 @@ def test_only_a_literal_empty_list_uploads_plaintext_and_git_stages_no_backup(et
         {module: {**common, **template}, "module_defaults": plain},
         {module: common, "module_defaults": {module: template}},
     ]
+    text_options = {"endpoints": etcd_cluster.endpoints, "offsite_command": upload, "recipients": []}
+    text = " ".join(f"{name}='{json.dumps(value)}'" for name, value in text_options.items())
     chosen = [
         {module: {**common, "recipients": []}},
-        {module: "recipients=[]", "args": common},
+        {module: f"{text} dest={checkout}/backups"},
         {"block": [{module: common}], "module_defaults": plain},
     ]
     start = {"hosts": "localhost", "gather_facts": False, "ignore_errors": True}

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Refuses a run that would discard more data than intended because a variable's name is misspelled."""
+"""Refuses a run that would discard more data, or protect it less, than intended because a variable's name is misspelled."""
 
 from __future__ import annotations
 
@@ -13,11 +13,22 @@ from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import advise
 from ...refusals.refusal import Refusal
-from ..run.operations import operation_of
+from ..run.operations import Guard, operation_of
+
+# The protections that are off by default, each with what happens without it.
+_OF_BACKUP = {"backup_recipients": "not encrypt the backups", "backup_offsite_command": "copy no backup off-site"}
+_OF_DEPLOYMENT = {
+    **_OF_BACKUP,
+    "backup_host_offsite_command": "copy no scheduled backup off-site",
+    "backup_schedule": "schedule no backups",
+    "backup_wal_interval": "not archive the WAL",
+    "root_password": "not enable authentication",
+    "ca_passphrase": "not encrypt the CA keys",
+}
 
 
-def limits_of(options: Options) -> dict[str, str]:
-    """Returns the variables that would limit what the run discards, each with what happens without it."""
+def limits_of(options: Options, secrets: t.Mapping[str, t.Any]) -> dict[str, str]:
+    """Returns the variables that would limit what the run discards or exposes, each with what happens without it."""
     operation = operation_of(options)
     limits = {}
     if operation.restores_file:
@@ -30,17 +41,26 @@ def limits_of(options: Options) -> dict[str, str]:
         limits["backup_keep_days"] = "delete the backups beyond the present retention"
     if operation.maintains:
         limits["compact"] = "be free to compact the history"
+    protections = _OF_BACKUP if _deletes_backups(options) else {}
+    if operation.reconciles or operation.takes_over:
+        protections = _OF_DEPLOYMENT
+    for name, effect in protections.items():
+        # If the variable has a value, a similar name is likely to be its source.
+        if not (options.get(name) or secrets.get(PREFIX + name)):
+            limits[name] = effect
     return limits
 
 
-def check_spelling(options: Options, misspelled: t.Mapping[str, str]) -> t.Iterator[Refusal]:
-    """Refuses a run if an unknown variable resembles one that would limit what the run discards.
+def check_spelling(
+    options: Options, limits: t.Mapping[str, str], misspelled: t.Mapping[str, str]
+) -> t.Iterator[Refusal]:
+    """Refuses a run if an unknown variable resembles one of its `limits`.
 
     `misspelled` has the unknown name that resembles each variable.
     """
     if codes.MISSPELLED_VARIABLE in options.get("accept", ()):
         return
-    for name, effect in limits_of(options).items():
+    for name, effect in limits.items():
         # An extra variable may be meant to override the inventory, so it does not matter whether `name` is set.
         if name not in misspelled:
             continue
@@ -55,6 +75,14 @@ def check_spelling(options: Options, misspelled: t.Mapping[str, str]) -> t.Itera
                 "{}. Only if it belongs to another role, use {}.", correction, terms.accept(codes.MISSPELLED_VARIABLE)
             ),
         )
+
+
+def check_stray_text(options: Options) -> t.Iterator[Refusal]:
+    """Refuses a run that has text in --extra-vars outside an assignment, unless it only reports."""
+    if operation_of(options).exempt != ~Guard.NONE and codes.MISSPELLED_VARIABLE not in options.get("accept", ()):
+        # The text may be the rest of a password, so it is not repeated.
+        message = "--extra-vars has text without =, which Ansible ignores. A value may have ended at a space"
+        yield Refusal(codes.MISSPELLED_VARIABLE, message, "Write each variable as -e \"name='a b'\".")
 
 
 def _discards_member_data(options: Options) -> bool:

@@ -86,9 +86,9 @@ def test_the_trial_rehearses_the_survivors_data(snapshot):
     assert play("recover.save_survivor", recovering().context()).outcome == "invalid_variable"
 
 
-def test_with_recipients_only_an_encrypted_copy_reaches_the_backup_directory(snapshot, monkeypatch):
+def test_with_recipients_only_an_encrypted_copy_reaches_the_backup_directory(snapshot, monkeypatch, tmp_path):
     def store(plain, directory, recipients):
-        if directory == "/full":
+        if directory.endswith("/full"):
             raise OSError(28, "No space left on device")
         return plain._replace(path=f"{directory}/{recipients[0]}.age")
 
@@ -97,10 +97,11 @@ def test_with_recipients_only_an_encrypted_copy_reaches_the_backup_directory(sna
         return play("recover.save_survivor", state, etcd_backup={"snapshot": {"path": str(snapshot)}})
 
     monkeypatch.setattr(recover, "store_encrypted", store)
-    step = save("/b")
+    step = save(f"{tmp_path}/b")
     assert "/plaintext/" in step.args("etcd_backup")["dest"]
-    assert (step.result["snapshot"]["path"], step.result["file"]) == ("/b/age1.age", str(snapshot))
-    assert save("/full").outcome == "path_unusable"
+    assert (step.result["snapshot"]["path"], step.result["file"]) == (f"{tmp_path}/b/age1.age", str(snapshot))
+    assert (tmp_path / "b/.gitignore").exists()
+    assert save(f"{tmp_path}/full").outcome == "path_unusable"
 
 
 @pytest.mark.parametrize("check_mode", [False, True])

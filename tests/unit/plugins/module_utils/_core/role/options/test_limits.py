@@ -5,15 +5,20 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.misspellings import misspellings
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.options.limits import check_spelling
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.options.limits import (
+    check_spelling,
+    check_stray_text,
+    limits_of,
+)
 
 from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._core.role.runs import Run
 
 
-def is_refused(entry_point, name, is_extra=False, stray_text="", **options):
-    found = misspellings([name], [name] if is_extra else [], stray_text)
-    refusals = list(check_spelling(Run(entry_point, **options).context().options, found))
+def is_refused(entry_point, name, is_extra=False, secrets=None, **options):
+    found = misspellings([name], [name] if is_extra else [])
+    parsed = Run(entry_point, **options).context().options
+    refusals = list(check_spelling(parsed, limits_of(parsed, secrets or {}), found))
     assert {refusal.code for refusal in refusals} <= {"misspelled_variable"}
     return bool(refusals)
 
@@ -31,7 +36,7 @@ def slips(name):
 @pytest.mark.parametrize("is_extra", [False, True])
 def test_every_slip_of_one_character_is_recognized(prefix, variable, is_extra):
     names = sorted(set(slips(prefix + variable)) - {f"etcd_cluster_{variable}"})
-    assert [name for name in names if variable not in misspellings([name], names * is_extra, "")] == []
+    assert [name for name in names if variable not in misspellings([name], names * is_extra)] == []
 
 
 @pytest.mark.parametrize(
@@ -77,8 +82,31 @@ def test_a_limit_counts_only_where_data_is_discarded(entry_point, name, options,
     assert is_refused(entry_point, name, is_extra=True, **options) == expected
 
 
-def test_a_selection_without_the_equals_sign_is_refused():
-    assert is_refused("restore", "_raw_params", is_extra=True, stray_text="etcd_cluster_restore_keys:/orders/*")
+@pytest.mark.parametrize(
+    ("entry_point", "name", "options", "expected"),
+    [
+        ("main", "backup_recipient", {}, True),
+        ("backup", "backup_recipient", {}, True),
+        ("backup", "backup_recipients_file", {"backup_recipients": ["age1"]}, False),
+        ("backup", "backup_shedule", {}, False),
+        ("adopt", "backup_shedule", {}, True),
+        ("main", "root_pasword", {}, True),
+        ("main", "root_password_file", {"secrets": {"etcd_cluster_root_password": "set"}}, False),
+        ("restore", "backup_recipient", {}, False),
+        ("status", "root_pasword", {}, False),
+    ],
+)
+def test_a_misspelled_protection_is_refused_where_it_would_be_missing(entry_point, name, options, expected):
+    assert is_refused(entry_point, f"etcd_cluster_{name}", **options) == expected
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "accept", "count"),
+    [("restore", [], 1), ("restart", [], 1), ("status", [], 0), ("main", ["misspelled_variable"], 0)],
+)
+def test_text_outside_an_assignment_stops_every_run_but_a_report(entry_point, accept, count):
+    refusals = check_stray_text(Run(entry_point, accept=accept).context().options)
+    assert [refusal.code for refusal in refusals] == ["misspelled_variable"] * count
 
 
 def test_only_its_own_code_overrides_the_refusal():
