@@ -162,7 +162,9 @@ options:
       - The disk space that O(src) needs on the host, in bytes. Set by the action plugin; do not specify it.
     type: int
 notes:
-  - The results of rehearsals and off-site copies are recorded in C(last_run.json) in O(dest).
+  - The results of rehearsals and off-site copies are recorded in C(last_run.json) in O(dest). If that file belongs to
+    another cluster, a numbered one is used.
+  - A stale backup is stored and copied off-site, but removes no other backup, and the task fails.
 seealso:
   - module: quorum.etcd.etcd_snapshot
 """

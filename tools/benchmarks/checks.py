@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Times `status` and `check` on three systemd containers, and the longest pause in writes during `check`."""
+"""Times `status`, `check` and `backup` on three systemd containers, and the longest pause in writes meanwhile."""
 
 from __future__ import annotations
 
@@ -9,9 +9,11 @@ import itertools
 import json
 import os
 import statistics
+import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from typing import NamedTuple
 from unittest import mock
 
 from etcd_testbed.gateway import Gateway, GatewayError, encoded
@@ -25,11 +27,12 @@ MIB = 1024 * 1024
 # The last commit without the diagnosis.
 BASELINE = "b86a9419"
 VERSION = "3.7"
-# In MiB. The first is just below the limit up to which `check` hashes by default.
-HASHED_SIZE, SIZE = 14, 2048
+# In MiB. The first is filled with small values, and the rest with large ones.
+SMALL_SIZE, SIZE = 100, 2048
 SMALL_VALUE, LARGE_VALUE = 128, 7000
 KEYS_PER_TRANSACTION = 128
-MAX_STATUS_RATIO, MAX_CHECK_RATIO = 1.2, 1.5
+MAX_STATUS_RATIO, MAX_CHECK_RATIO = 1.2, 1.0
+MAX_WRITE_MILLISECONDS = 100
 TIMEOUT = 120
 
 
@@ -39,16 +42,17 @@ def measure(rounds: int, size: int, baseline: str) -> list[Target]:
         site = _Site(hosts, size)
         site.seconds("deploy")
         status = _status_ratio(site, rounds, baseline)
-        print(f"\n{'':42}longest write, ms\n{'check':30}{'time, s':>8}{'median':>7}{'min':>7}{'max':>7}")
-        empty = _check(site, "empty", rounds)
-        site.fill(HASHED_SIZE, SMALL_VALUE)
-        _check(site, f"{HASHED_SIZE} MiB", rounds)
+        print(f"\n{'':42}longest write, ms\n{'':30}{'time, s':>8}{'median':>7}{'min':>7}{'max':>7}")
+        _check_and_backup(site, "empty", rounds)
+        site.fill(min(SMALL_SIZE, size), SMALL_VALUE)
+        _check_and_backup(site, f"{min(SMALL_SIZE, size)} MiB", rounds)
         site.fill(size, LARGE_VALUE)
-        full = _check(site, f"{size} MiB", rounds)
-        _check(site, f"{size} MiB, check_hashes=true", 1, "--extra-vars=etcd_cluster_check_hashes=true")
+        check, backup = _check_and_backup(site, f"{size} MiB", rounds)
     targets = [
         Target("status", MAX_STATUS_RATIO, status, f"× {baseline}"),
-        Target(f"check at {size} MiB", MAX_CHECK_RATIO, full / empty, "× an empty cluster"),
+        Target(f"check at {size} MiB", MAX_CHECK_RATIO, check.seconds / backup.seconds, "× backup"),
+        Target("longest write during check", MAX_WRITE_MILLISECONDS, 1000 * check.longest_write, "ms"),
+        Target("longest write during backup", MAX_WRITE_MILLISECONDS, 1000 * backup.longest_write, "ms"),
     ]
     print_targets(targets)
     return targets
@@ -72,13 +76,6 @@ class _Site:
             gateway.call("/kv/txn", {"success": puts}, timeout=TIMEOUT)
         # Otherwise the kernel would write the data during the measurement.
         os.sync()
-
-    def hashes(self) -> str:
-        """The line of the metrics that counts the first member's hashes."""
-        metrics = self.cluster.gateway_of(self.cluster.endpoints[0]).get("/metrics", TIMEOUT)[1]
-        return next(
-            line for line in metrics.splitlines() if line.startswith("etcd_mvcc_hash_rev_duration_seconds_count")
-        )
 
     def longest_write(self, url: str, done: threading.Event) -> float:
         """Writes through one member. A client that changed to another one would hide the pause."""
@@ -116,19 +113,28 @@ def _status_ratio(site: _Site, rounds: int, baseline: str) -> float:
     return statistics.median(times["checkout"][1:]) / statistics.median(times[baseline][1:])
 
 
-def _check(site: _Site, name: str, rounds: int, *arguments: str) -> float:
-    """Prints a row, and returns the median time."""
+class _Timing(NamedTuple):
+    """The median time of a playbook, and the longest write during any of its runs, in seconds."""
+
+    seconds: float
+    longest_write: float
+
+
+def _check_and_backup(site: _Site, name: str, rounds: int) -> tuple[_Timing, _Timing]:
+    return _time_playbook(site, "check", name, rounds), _time_playbook(site, "backup", name, rounds)
+
+
+def _time_playbook(site: _Site, playbook: str, name: str, rounds: int) -> _Timing:
+    """Prints a row."""
     times, pauses = [], []
     for _ in range(rounds):
-        hashes = site.hashes()
         done = threading.Event()
-        with ThreadPoolExecutor() as pool:
+        with tempfile.TemporaryDirectory() as directory, ThreadPoolExecutor() as pool:
             writers = [pool.submit(site.longest_write, url, done) for url in site.cluster.endpoints]
             try:
-                times.append(site.seconds("check", *arguments))
+                times.append(site.seconds(playbook, f"--extra-vars=etcd_cluster_backup_dir={directory}"))
             finally:
                 done.set()
         pauses.append(max(writer.result() for writer in writers))
-    note = "not hashed" if site.hashes() == hashes else "hashed"
-    print(f"{name:30}{statistics.median(times):8.1f}{milliseconds(pauses)}  {note}", flush=True)
-    return statistics.median(times)
+    print(f"{f'{playbook}, {name}':30}{statistics.median(times):8.1f}{milliseconds(pauses)}", flush=True)
+    return _Timing(statistics.median(times), max(pauses))

@@ -10,7 +10,7 @@ import shutil
 import typing as t
 
 from .._core.backup.backups import backup_seconds, offsite_seconds
-from .._core.backup.names import HOST, taker_name
+from .._core.backup.names import HOST, parse_backup_name, taker_name
 from .._core.backup.snapshots import Snapshot, host_retention
 from .._core.state.model import hex_id
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
@@ -118,10 +118,10 @@ class Backup(Job):
         """Gives a new snapshot its name, which also has this host's member and the state of its WAL archive."""
         directory = self.settings["directory"]
         # Nothing is pruned during an outage, so its identical snapshots would fill the disk.
-        for backup in taken_backups(directory):
-            if snapshot.is_stale and backup.record.is_stale and backup.record.sha256 == snapshot.sha256:
-                remove_snapshot(snapshot.path)
-                return snapshot._replace(path=backup.path, taken_at=backup.record.taken_at)
+        duplicate = snapshot.is_stale and _stored_duplicate(snapshot, directory)
+        if duplicate:
+            remove_snapshot(snapshot.path)
+            return duplicate
         member_id = inspect_data_dir(self.settings["data_dir"], self.settings["wal_dir"]).member_id
         taker = taker_name(HOST, hex_id(member_id) if member_id else location_digest(directory))
         archive = self.settings["archive"]
@@ -145,3 +145,12 @@ class Backup(Job):
         except Refused as refused:
             return rehearsal_status(snapshot.path, error_text(refused))
         return rehearsal_status(snapshot.path, None)
+
+
+def _stored_duplicate(snapshot: Snapshot, directory: str) -> Snapshot | None:
+    """Returns a stale backup in the directory that has the content of a staged snapshot."""
+    for path, record, _taken, _written in taken_backups(directory):
+        name = parse_backup_name(os.path.basename(path))
+        if name and name.is_stale and record.sha256 == snapshot.sha256:
+            return snapshot._replace(path=path, taken_at=record.taken_at)
+    return None

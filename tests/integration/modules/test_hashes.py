@@ -14,6 +14,7 @@ from etcd_testbed.writer import Writer
 from tests.support.differences import oldest_and_newest, sampled_from
 
 from .driver import run_main
+from .test_snapshot import snapshot
 from .test_snapshot_verification import database_of, populate, zero_sector_of_a_leaf
 
 pytestmark = [pytest.mark.etcd(size=3), pytest.mark.parametrize("version", sampled_from(oldest_and_newest("3.4")))]
@@ -35,6 +36,14 @@ def change_a_value(cluster, member):
 
 def compact(cluster, revision):
     cluster.leader.gateway.call("/kv/compaction", {"revision": str(revision)})
+
+
+def test_a_changed_value_is_not_saved_in_a_snapshot(cluster, tmp_path):
+    change_a_value(cluster, cluster.followers[0])
+    run = snapshot(cluster, tmp_path / "etcd.db")
+    assert (run.changed, bool(run.warnings)) == (True, True), run
+    content = (tmp_path / "etcd.db").read_bytes()
+    assert (b"was written" in content, b"was altered" in content) == (True, False)
 
 
 def test_a_changed_value_names_its_member_also_at_the_compacted_revision(cluster):

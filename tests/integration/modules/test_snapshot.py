@@ -17,7 +17,7 @@ import pytest
 
 from etcd_testbed import Cluster, releases
 from etcd_testbed.recording_proxy import RecordingProxy
-from tests.support.differences import HASH_OVER_THE_GATEWAY, oldest_and_newest, sampled_from
+from tests.support.differences import oldest_and_newest, sampled_from
 from tests.support.peak_memory import run_measured
 from tools.benchmarks.snapshot import MIB, MODULE, fill, flags
 
@@ -68,7 +68,7 @@ def test_a_snapshot_holds_all_that_was_acknowledged(cluster: Cluster, version: s
     assert found["member"] in {member.name for member in cluster.followers}
     assert {member["name"] for member in found["members"]} == {member.name for member in cluster.members}
     assert int(found["cluster_id"], 16) == cluster.leader.status()["cluster_id"]
-    assert (found["hash"] is None) == (transport == "gateway" and HASH_OVER_THE_GATEWAY.answer(version) == "missing")
+    assert (found["is_stale"], run.warnings) == (False, "")
     assert found["authentication"] is False
 
     told = told_by_etcd(version, dest)
@@ -175,8 +175,8 @@ def test_a_learner_is_not_asked(cluster: Cluster, tmp_path: Path):
 @pytest.mark.etcd(size=3, dead=2)
 def test_what_is_left_of_a_cluster_can_still_be_saved(cluster: Cluster, tmp_path: Path):
     run = snapshot(cluster, tmp_path / "etcd.db", request_timeout=1)
-    assert run.changed, run
-    assert "so the snapshot may lack writes that other members have" in run.warnings
+    assert (run["failed"], run["refusal"]["code"]) == (True, "no_quorum"), run
+    assert verify(tmp_path / "etcd.db")["snapshot"]["is_stale"]
 
 
 @pytest.mark.etcd(size=1)

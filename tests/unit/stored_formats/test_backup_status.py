@@ -42,7 +42,7 @@ def test_failed_rehearsal_suspends_retention(back_up):
 @pytest.mark.parametrize("damaged", [1, 3])
 def test_damaged_copies_are_never_kept_or_uploaded(back_up, snapshot, monkeypatch, tmp_path, damaged):
     good, (previous,) = snapshot.read_bytes()[:-32], tmp_path.glob("*.db")
-    copies = iter([good[:8192].ljust(len(good), b"\0")] * damaged + [good])
+    copies = iter([good[:8192].ljust(len(good), b"\0")] * damaged + [good] * 2)
     monkeypatch.setattr(ScriptedEndpoint, "snapshot", lambda *_: blobs(next(copies)))
     code, status, count = back_up(offsite_command=["cp", "{path}", f"{tmp_path}/uploaded"])
     if damaged == 3:

@@ -37,7 +37,14 @@ def test_the_settings_of_a_timer_have_neither_its_password_nor_its_command(tmp_p
     )
     state = run.context(root_password="secret", **FILES)
     settings = settings_in(tmp_path, config_text(state, state.desired["jobs"]["backup"]))
-    assert settings == {"recipients": ["age1"], "copies_offsite": True, "rehearses": True, "keep": 7, "keep_days": 3}
+    assert settings == {
+        "recipients": ["age1"],
+        "copies_offsite": True,
+        "rehearses": True,
+        "keep": 7,
+        "keep_days": 3,
+        "owner": ["10.0.0.1:2380"],
+    }
 
 
 def test_a_timer_from_before_encryption_has_no_recipients(tmp_path):

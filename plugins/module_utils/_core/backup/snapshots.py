@@ -160,7 +160,9 @@ def _beyond_retention(newest_first: t.Sequence[StoredSnapshot], retention: Reten
     for snapshot in newest_first:
         is_too_old = retention.days is not None and snapshot.age > retention.days * SECONDS_PER_DAY
         is_displaced = retention.keep is not None and newer_count >= retention.keep
-        is_spared = snapshot in daily or 0 <= snapshot.age < retention.min_age
+        # Among today's recent snapshots, the number to keep is exact.
+        is_recent = snapshot.day == newest_first[0].day and snapshot.age < _RECENT_SECONDS
+        is_spared = (snapshot in daily and not is_recent) or 0 <= snapshot.age < retention.min_age
         if newer_count and (is_too_old or (is_displaced and not is_spared)):
             yield snapshot
         if not snapshot.is_stale:

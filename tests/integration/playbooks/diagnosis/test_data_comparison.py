@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`check` finds a member that has skipped writes, in a database that is too large to hash by default."""
+"""`check` and `backup` find a member with wrong data, in a database that is too large for etcd's hash."""
 
 import inspect
 import shlex
@@ -51,7 +51,31 @@ def test_a_member_that_skipped_writes_is_found_without_hashing_and_replaced(tmp_
 
         assert site.failures("replace", *arguments_in(found["data_differs"]["next_step"], "replace")) == []
         assert [len(member.gateway.range("skipped/", prefix=True)[1]) for member in site.cluster.live] == [40] * 3
+        assert report(site, "check") == (True, {})
+
+
+def test_a_changed_value_is_found_and_is_not_backed_up(tmp_path):
+    backups = tmp_path / "backups"
+    with deployed(tmp_path, tls=False, backup_dir=str(backups)) as site:
+        gateway = site.cluster.gateway_of(site.cluster.endpoints[0])
+        for number in range(24):
+            gateway.put(f"large/{number}", "x" * MIB, 30)
+        gateway.put("key", "as it was written", 30)
+        assert report(site, "check") == (True, {})
+        change = "import pathlib, sys; db = pathlib.Path(sys.argv[1]); "
+        change += "db.write_bytes(db.read_bytes().replace(b'was written', b'was wrikken'))"
+        site.shell("n2", "etcdctl get key && systemctl stop etcd")
+        site.shell("n2", f"python3 -c {shlex.quote(change)} /var/lib/etcd/data/member/snap/db && systemctl start etcd")
+        site.wait_healthy()
+
         passed, found = report(site, "check")
-        assert (passed, list(found)) == (True, ["data_not_compared"])
-        assert site.failures("check", *arguments_in(found["data_not_compared"]["next_step"], "check")) == []
-        assert hashed(site) == [True] * 3
+        assert (passed, found["data_differs"]["member"]) == (False, "n2")
+        site.play("backup")
+        (backup,) = backups.glob("*.db")
+        assert (b"was written" in backup.read_bytes(), b"was wrikken" in backup.read_bytes()) == (True, False)
+        assert hashed(site) == [False] * 3
+
+        site.shell("n1", "systemctl stop etcd")
+        site.shell("n2", "systemctl stop etcd")
+        assert site.failures("backup", "--extra-vars=etcd_cluster_backup_keep=1")
+        assert (backup.exists(), len(list(backups.glob("*.stale.db")))) == (True, 1)

@@ -13,7 +13,6 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import parse_name
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import short_name
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import SECONDS_PER_DAY
 from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_archive
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.state import read_state, write_state
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.age import is_encrypted
@@ -253,7 +252,6 @@ def test_reserve_of_the_disk_is_not_used(host, monkeypatch, disk):
 def test_increments_leave_with_their_backup_and_the_next_one_keeps_its_writes(host):
     host.settings["keep"] = 1
     host.save("c", "de", "f")
-    host.now += SECONDS_PER_DAY
     host.backup_lag = 2
     backup = host.backups / host.back_up().name
 
@@ -268,9 +266,6 @@ def test_backup_job_deletes_the_increments_after_the_archive_has_ended(host):
     host.save("c")
     host.back_up()
     assert list(host.backups.glob("*.increment"))
-    host.now += 2 * SECONDS_PER_DAY
-    host.back_up()
-    host.now += SECONDS_PER_DAY
 
     host.back_up()
 

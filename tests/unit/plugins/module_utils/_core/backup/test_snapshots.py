@@ -169,6 +169,11 @@ def test_by_default_no_backup_is_deleted_within_an_hour():
     assert after_backups(minutes, host_retention(None, None)) == [0, *minutes[-12:]]
 
 
+def test_a_frequent_schedule_with_a_small_number_keeps_a_backup_of_the_previous_day():
+    times = list(range(SECONDS_PER_DAY - 2 * HOUR, SECONDS_PER_DAY + 2 * HOUR, 600))
+    assert after_backups(times, host_retention(2, None)) == [SECONDS_PER_DAY - 1200, *times[-2:]]
+
+
 def test_an_age_limit_also_deletes_the_first_backup_of_a_day():
     assert after_backups(NIGHTS, host_retention(None, 2)) == NIGHTS[-3:]
 
