@@ -183,11 +183,13 @@ options:
         type: dict
   root_password:
     description:
-      - The password that root must have in the new cluster. Ignored if authentication is disabled in the snapshot.
-      - If the snapshot has another, the module refuses with V(root_password_unknown), unless O(previous_root_password)
-        or O(reset_root_password) allows it to be replaced.
-      - Requires a libcrypt that supports bcrypt, such as libxcrypt. Without one, the module warns, and refuses those
-        two options.
+      - The password that root must have in the new cluster. It must be the same for all members.
+      - If authentication is disabled in the snapshot, it is enabled in the restored data, and root gets this password.
+        Clients then need a user, which M(quorum.etcd.etcd_user) creates.
+      - If the snapshot has authentication and another password, the module refuses with V(root_password_unknown),
+        unless O(previous_root_password) or O(reset_root_password) allows it to be replaced.
+      - Requires a libcrypt that supports bcrypt, such as libxcrypt. Without one, the module warns that it cannot
+        verify the password, and refuses to set it.
     type: str
     version_added: 0.3.0
   root_password_file:
@@ -287,13 +289,13 @@ snapshot_revision:
   returned: success
   sample: 980
 authentication:
-  description: Whether authentication is enabled in the snapshot. The new cluster inherits this setting, and all users
-    and passwords.
+  description: Whether authentication is enabled in the snapshot. The new cluster inherits all users and passwords,
+    and also has authentication if O(root_password) is set.
   type: bool
   returned: success
   sample: false
 root_password_replaced:
-  description: Whether the restored data has O(root_password) instead of the snapshot's.
+  description: Whether the restored data has O(root_password) instead of the snapshot's, or instead of none.
   type: bool
   returned: success
   sample: false

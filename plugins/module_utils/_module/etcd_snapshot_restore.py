@@ -27,7 +27,7 @@ from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings
 from .._operations.backup.verification import path_error, read_copy, read_snapshot
 from .._operations.cluster.exceptions import Refused
-from .._operations.data.data_dir import inspect_data_dir, is_locked
+from .._operations.data.data_dir import inspect_data_dir
 from .._operations.data.database_file import open_database, read_database_file
 from .._operations.restore.paths import nearest_existing, require_replaceable, resolve_layout
 from .._operations.restore.restore import RestoreRequest, RestoreResult, restore, stage
@@ -86,9 +86,7 @@ def _restore_data_dir(
         password = _root_password(params)
         snapshot_root_hash = read_root_hash(snapshot.path)
         password_match = match_root_password(snapshot_root_hash, password, params.get("previous_root_password") or "")
-        root_hash = None
-        if _must_replace_password(params, password_match):
-            root_hash = new_hash(snapshot_root_hash or b"", password, cluster.cluster_id)
+        root_hash = _new_root_hash(params, password_match, snapshot_root_hash, cluster.cluster_id)
         with open_database(snapshot.path) as (read_at, _size, _in_use):
             content = read_content(read_at)
             revoked = [lease for lease in read_leases(read_at) if lease.ttl < params["min_lease_ttl"]]
@@ -107,7 +105,7 @@ def _restore_data_dir(
             require_latest(os.path.abspath(path), snapshot, layout.data_dir)
         operation = stage if params["state"] == "staged" else restore
         restored = operation(request, check_mode)
-        if restored.was_in_place and _has_another_password(layout.database, member, password):
+        if restored.was_in_place and _has_another_password(layout.database, member):
             raise Refused(restore_password.restored_with_other_password(layout.data_dir))
         revoked_keys = sum(lease.key_count for lease in revoked)
         return {**_module_result(member, restored, password_match), "revoked_keys": revoked_keys}
@@ -139,10 +137,12 @@ def _root_password(params: t.Mapping[str, t.Any]) -> str:
     return password
 
 
-def _must_replace_password(params: t.Mapping[str, t.Any], password_match: str) -> bool:
-    """Returns whether the restored data needs a new root password. Raises Refused if it cannot or may not be set.
+def _new_root_hash(
+    params: t.Mapping[str, t.Any], password_match: str, stored: bytes | None, cluster_id: int
+) -> bytes | None:
+    """Returns the hash of root's new password, or None if it needs none. Raises Refused if it cannot or may not be set.
 
-    `password_match` says which of the task's passwords root has in the snapshot.
+    `password_match` says which of the task's passwords has the `stored` hash of the snapshot.
     """
     may_reset = bool(params.get("reset_root_password"))
     if password_match == restore_password.UNVERIFIABLE and (may_reset or params.get("previous_root_password")):
@@ -150,19 +150,22 @@ def _must_replace_password(params: t.Mapping[str, t.Any], password_match: str) -
     verdict = restore_password.replaces_password(password_match, may_reset)
     if isinstance(verdict, Refusal):
         raise Refused(verdict)
-    return verdict
+    if not verdict:
+        return None
+    hashed = new_hash(stored or b"", _root_password(params), cluster_id)
+    if not hashed:
+        raise Refused(restore_password.cannot_hash())
+    return hashed
 
 
-def _has_another_password(database: str, member: NewMember, password: str) -> bool:
-    """Returns whether root's password differs from `password` in a restored database that etcd has not used yet."""
-    if not password or is_locked(database):
-        return False
+def _has_another_password(database: str, member: NewMember) -> bool:
+    """Returns whether root's password differs from the member's in a restored database that has had no writes yet."""
     content = read_database_file(database)
     # Once the member has applied a later entry, the password may have been changed through etcd.
     initial_indexes = range(member.cluster.raft_index, member.cluster.raft_index + len(member.revoked_leases) + 1)
     if content is None or content.problems or (content.consistent_index or 0) not in initial_indexes:
         return False
-    return match_root_password(read_root_hash(database), password) == restore_password.NEITHER
+    return read_root_hash(database) != member.restored_root_hash()
 
 
 def _not_a_member(name: str, initial_cluster: t.Iterable[str]) -> Refusal:

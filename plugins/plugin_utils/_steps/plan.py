@@ -110,7 +110,7 @@ def _request_plan(step: Step) -> Result:
 def _check_snapshot(step: Step) -> None:
     """Refuses a snapshot that gives a cluster without a known root password, or without room for a write."""
     run = step.run
-    verdicts: list[Refusal | bool | None] = [restoration.replaces_password(run)]
+    verdicts: list[Refusal | bool | None] = [restoration.replaces_password(run), restoration.check_api_servers(run)]
     if not quota.may_exceed(run, restored_cluster_id(run)):
         verdicts.append(quota.check_snapshot(run))
     refusals = [verdict for verdict in verdicts if isinstance(verdict, Refusal)]

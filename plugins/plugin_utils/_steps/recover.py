@@ -69,7 +69,8 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
     # A real run names the data in the plan of the new cluster, but must get any consent before its trial.
     if recovers and not after_stop:
         planned = discard.assess(step, list(run.reachable), responds=False)
-        text = disposal.plan_text(planned) if run.check_mode else ""
+        survivor = run.of(run.host_of[result["survivor"]]).data_dir["directory"]
+        text = disposal.plan_text(planned) + restoration.survivor_access_text(run, survivor) if run.check_mode else ""
         step.extend_plan(text)
         result["text"] += text
     remaining_work = "" if recovers else restoration.remaining_work_text(run)

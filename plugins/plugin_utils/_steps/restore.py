@@ -50,6 +50,8 @@ def copy_binary(step: Step) -> Result:
 def _stage_call(run: Run) -> Call:
     """Returns the call that restores the host's copy of the snapshot beside the live data, with a rehearsal."""
     origin = new_origin(run, run.plan["disposal"], plan.restored_cluster_id(run), run.plan["min_lease_ttl"])
+    # Only the inventory's password may enable authentication.
+    has_login = run.snapshot["snapshot"]["authentication"]
     args = {
         "state": "staged",
         "snapshot": run.desired["snapshot_copy"],
@@ -63,7 +65,7 @@ def _stage_call(run: Run) -> Call:
         "min_lease_ttl": origin.min_lease_ttl,
         "origin": {"name": origin.name, "restored_from": origin.restored_from, "replaces": dict(origin.replaces)},
         "root_password": run.root_password or None,
-        "root_password_file": run.desired["credentials"].get("root_password_file") or None,
+        "root_password_file": (has_login and run.desired["credentials"].get("root_password_file")) or None,
         "previous_root_password": run.previous_root_password or None,
         "reset_root_password": is_reset_confirmed(run),
         "rehearse_with": run.desired["binary"],
@@ -175,13 +177,13 @@ def request_reload(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def verify_access(step: Step) -> Result:
-    """Verifies the access to the restored cluster. Returns how its authentication differs from the inventory."""
+    """Fails unless the restored cluster admits the managed clients, and requires a login if the inventory does."""
     run = step.run
     step.when(run.maybe_plan and not run.check_mode, "the data is restored")
     step.verify(restoration.access_failure(run))
-    is_enabled = run.plan["restore"] and run.activated["authentication"]
-    if run.root_password and not is_enabled:
-        return drift.access_differences(step)
+    # The data that this run has staged has the password.
+    if run.root_password and not run.plan["restore"]:
+        step.verify(restoration.authentication_failure(run.updated(compared_access=drift.access_differences(step))))
     return {}
 
 

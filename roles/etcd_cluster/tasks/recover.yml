@@ -91,7 +91,6 @@
 
     - name: Verify the access to the restored data, if any
       quorum.etcd.role_step: {name: restore.verify_access}
-      register: etcd_cluster__compared_access
       run_once: true
 
     - name: Mark the recovery as finished, if there was one

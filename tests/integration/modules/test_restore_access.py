@@ -61,6 +61,34 @@ def test_etcd_takes_the_new_password_and_rejects_old_tokens(version, tmp_path):
         assert read_data_directory(str(member.data_dir)).damaged == ()
 
 
+@pytest.mark.parametrize("version", one_of_each_minor("3.4"))
+@pytest.mark.parametrize("has_root", [False, True])
+def test_etcd_requires_a_login_from_its_start_if_the_snapshot_had_no_authentication(version, has_root, tmp_path):
+    with Cluster(1, version=version) as cluster:
+        (member,) = cluster.members
+        cluster.put("key", "value")
+        lease = member.gateway.call("/lease/grant", {"TTL": 100})["ID"]
+        member.gateway.call("/kv/put", {"key": encoded("lock"), "lease": lease})
+        if has_root:
+            cluster.etcdctl("user", "add", f"root:{PRODUCTION}")
+            cluster.etcdctl("role", "add", "writer")
+            cluster.etcdctl("user", "grant-role", "root", "writer")
+        path = save(cluster, tmp_path / "open.db")
+        member.stop()
+        options = {"initial_cluster": {member.name: [member.peer_url]}, "replace": True, "root_password": STAGING}
+        assert restored(path, member.data_dir, member.name, **options)["root_password_replaced"]
+        for _start in range(2):
+            member.restart(wait=False)
+            waiting.for_answer("a login", lambda: member.gateway.authenticate("root", STAGING))
+            with pytest.raises(HTTPError, match="400") as rejected:
+                urlopen(f"{member.client_url}/v3/kv/range", b'{"key": "a2V5"}', timeout=20)
+            rejected.value.close()
+            assert etcdctl_as_root(cluster, STAGING, "get", "", "--prefix").split() == ["key", "value"]
+            assert etcdctl_as_root(cluster, STAGING, "user", "list").split() == ["root"]
+            member.stop()
+        assert not restored(path, member.data_dir, member.name, **options)["changed"]
+
+
 @pytest.mark.parametrize("check_mode", [False, True])
 @pytest.mark.parametrize("previous", [None, "a guess"])
 def test_wrong_password_is_refused_before_any_change(snapshot, tmp_path, check_mode, previous):

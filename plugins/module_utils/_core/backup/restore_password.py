@@ -10,18 +10,20 @@ from ..refusals import terms
 from ..refusals.advice import Advice, advise
 from ..refusals.refusal import Refusal
 
-# Which of the given passwords root has in a snapshot. UNUSED: authentication is disabled, or none is given.
+# Which of the given passwords root has in a snapshot. UNUSED: none is given. DISABLED: it has no authentication.
 CURRENT = "current"
 PREVIOUS = "previous"
 NEITHER = "neither"
+DISABLED = "disabled"
 UNUSED = "unused"
 UNVERIFIABLE = "unverifiable"
 
 
 def replaces_password(match: str, may_reset: bool) -> bool | Refusal:
-    """Returns whether a restore must replace root's password. Refuses to replace an unknown one unless `may_reset`.
+    """Returns whether a restore must set root's password. Refuses to replace an unknown one unless `may_reset`.
 
-    `match` says which of the given passwords root has in the snapshot, such as CURRENT.
+    `match` says which of the given passwords root has in the snapshot, such as CURRENT. Setting the password also
+    enables authentication.
     """
     if match == NEITHER and not may_reset:
         return Refusal(
@@ -36,15 +38,16 @@ def replaces_password(match: str, may_reset: bool) -> bool | Refusal:
             ),
             binding=True,
         )
-    return match in (PREVIOUS, NEITHER)
+    return match in (PREVIOUS, NEITHER, DISABLED)
 
 
 def cannot_hash() -> Refusal:
     return Refusal(
         codes.ROOT_PASSWORD_UNKNOWN,
-        "cannot replace the root password in the snapshot: libcrypt on this host does not support bcrypt",
+        "cannot set the root password in the snapshot: libcrypt on this host does not support bcrypt",
         advise(
-            "Restore with only {} set, to the snapshot's password, and change the password afterwards.",
+            "Restore with only {} set, to the snapshot's password, or unset if the snapshot has no authentication. "
+            "Set the new password afterwards.",
             terms.option("root_password"),
         ),
         binding=True,
@@ -52,12 +55,13 @@ def cannot_hash() -> Refusal:
 
 
 def restored_with_other_password(data_dir: str) -> Refusal:
-    """Returns the refusal to resume a restore that was begun with another root password."""
+    """Returns the refusal to resume a restore that was begun with another root password, or without one."""
     return Refusal(
         codes.ROOT_PASSWORD_UNKNOWN,
-        f"the snapshot is already restored in {data_dir} with another root password, and all members need the same",
+        f"the snapshot is already restored in {data_dir} with another root password or none, and all members need the "
+        "same",
         advise(
-            "Finish the restore with that password, or set {} to a new value to start it again.",
+            "Finish the restore with the passwords that it began with, or set {} to a new value to start it again.",
             Advice("initial_cluster_token", "etcd_cluster_restore_again"),
         ),
         binding=True,

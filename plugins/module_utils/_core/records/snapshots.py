@@ -289,6 +289,7 @@ class DirectoryData(t.TypedDict):
     members: list[LoggedMember] | None
     stored_members: list[StoredMemberData]
     stored_removed: list[str]
+    auth_enabled: bool | None
     damaged: list[str]
 
 

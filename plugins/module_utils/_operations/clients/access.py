@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
+from pathlib import Path
 
 from ..._client import errors
-from ..._client.endpoint import Connection
+from ..._client.endpoint import Connection, Endpoint
 from ..._client.errors import EtcdError
 from ..._client.open_endpoint import open_endpoint
 from ..._core.config.client_config import CA_FILE, CERTIFICATE_FILE, KEY_FILE
-
-_DENIALS = (errors.PERMISSION_DENIED, errors.AUTH_REQUIRED)
+from ..._formats.pki.x509 import read_certificate
 
 
 def access_problem(directory: str, urls: t.Sequence[str], login: str, prefixes: t.Sequence[str], timeout: float) -> str:
@@ -27,15 +27,24 @@ def access_problem(directory: str, urls: t.Sequence[str], login: str, prefixes: 
         connection = _client_connection(url, directory, login, timeout)
         try:
             with contextlib.closing(open_endpoint(url, connection)) as endpoint:
-                for prefix in prefixes or [""]:
-                    endpoint.count_keys(prefix.encode("utf-8") or b"\0")
+                _read(endpoint, connection, prefixes)
             return ""
         except EtcdError as error:
-            # Without prefixes, the role manages neither the client's user nor its permissions.
-            if error.code in _DENIALS and not prefixes:
-                return ""
             problem = problem or error.message
     return problem
+
+
+def _read(endpoint: Endpoint, connection: Connection, prefixes: t.Sequence[str]) -> None:
+    """Reads the prefixes. Without any, the client's permissions are unknown, so it only needs a user. Raises EtcdError."""
+    try:
+        for prefix in prefixes or [""]:
+            endpoint.count_keys(prefix.encode("utf-8") or b"\0")
+    except EtcdError as error:
+        if prefixes or error.code != errors.PERMISSION_DENIED:
+            raise
+        # etcd denies a certificate without a user in the same way, but shows every user its own record.
+        if connection.client_cert and not connection.username:
+            endpoint.user_roles(read_certificate(Path(connection.client_cert).read_bytes()).common_name)
 
 
 def _client_connection(url: str, directory: str, login: str, timeout: float) -> Connection:

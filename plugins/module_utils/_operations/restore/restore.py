@@ -115,7 +115,7 @@ def _is_staged(request: RestoreRequest) -> bool:
     if member.origin and content.origin != member.origin.text:
         return False
     # The IDs depend on neither the revision, the Raft index nor the password, so an earlier run may have used others.
-    expected = member.revision, member.cluster.raft_index, member.root_hash or read_root_hash(member.snapshot.path)
+    expected = member.revision, member.cluster.raft_index, member.restored_root_hash()
     return (content.revision, content.consistent_index, read_root_hash(path)) == expected
 
 

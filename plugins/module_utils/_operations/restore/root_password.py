@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verifies and replaces the root password in a database that no etcd serves.
+"""Verifies and sets the root password in a database that no etcd serves.
 
 etcd stores a bcrypt hash (server/auth/store.go). The system's libcrypt computes it, so this also works in check mode,
 and before etcd is installed.
@@ -15,7 +15,7 @@ import hashlib
 import os
 import typing as t
 
-from ..._core.backup.restore_password import CURRENT, NEITHER, PREVIOUS, UNUSED, UNVERIFIABLE
+from ..._core.backup.restore_password import CURRENT, DISABLED, NEITHER, PREVIOUS, UNUSED, UNVERIFIABLE
 from ..._formats.bbolt.database_changes import Transaction
 from ..._formats.bbolt.database_pages import Database
 from ..._formats.wire_format import decode, encode
@@ -51,10 +51,12 @@ def read_root(path: str) -> tuple[bool, bytes | None]:
 def match_root_password(stored: bytes | None, password: str, previous: str = "") -> str:
     """Returns which password has the `stored` hash: CURRENT, PREVIOUS or NEITHER.
 
-    Returns UNUSED without a hash or a password, and UNVERIFIABLE if the system lacks bcrypt.
+    Returns UNUSED without a password, DISABLED without a hash, and UNVERIFIABLE if the system lacks bcrypt.
     """
-    if stored is None or not password:
+    if not password:
         return UNUSED
+    if stored is None:
+        return DISABLED
     if not _bcrypt("", _FASTEST_SETTING):
         return UNVERIFIABLE
     if _bcrypt(password, stored) == stored:
@@ -79,14 +81,16 @@ def cheap_hash(password: str) -> bytes:
 
 
 def store_root_hash(database: Transaction, hashed: bytes) -> None:
-    """Replaces the hash of the root password in the database."""
+    """Enables authentication in the database, with a user root that has the root role and this password hash."""
     users = database.values(_USERS)
     auth = database.values(b"auth")
-    root = {**decode("User", users[_ROOT]), "password": hashed, "options": {}}
+    # etcd finds a user's role by binary search. The root role needs no record of its own.
+    roles = sorted({*decode("User", users.get(_ROOT, b"")).get("roles", ()), _ROOT})
+    root = {"name": _ROOT, "password": hashed, "roles": roles, "options": {}}
     database.replace(_USERS, {**users, _ROOT: encode("User", root)})
     # Like any change of a user, this raises the auth revision, which invalidates earlier JWTs.
     revision = int.from_bytes(auth.get(b"authRevision", b""), "big") + 1
-    database.replace(b"auth", {**auth, b"authRevision": revision.to_bytes(8, "big")})
+    database.replace(b"auth", {**auth, b"authEnabled": b"\1", b"authRevision": revision.to_bytes(8, "big")})
 
 
 def _bcrypt(password: str, setting: bytes) -> bytes | None:

@@ -26,7 +26,7 @@ from ..._formats.raft.bootstrap_files import (
 )
 from ..backup.verification import CHECKSUM_BYTES, damaged_at_source
 from ..host.atomic import flush
-from .root_password import store_root_hash
+from .root_password import read_root_hash, store_root_hash
 
 # server/storage/wal/wal.go SegmentSizeBytes
 WAL_SEGMENT_BYTES = 64_000_000
@@ -44,7 +44,7 @@ class NewMember(t.NamedTuple):
     cluster: NewCluster
     bump: int
     disable_authentication: bool = False
-    # Replaces the hash of the root password.
+    # The new hash of the root password. It also enables authentication.
     root_hash: bytes | None = None
     origin: Origin | None = None
     # The IDs of the leases to revoke, in the same order on all members.
@@ -59,6 +59,10 @@ class NewMember(t.NamedTuple):
     def identity(self) -> tuple[int, int]:
         """The member ID and the cluster ID."""
         return self.cluster.member(self.name).member_id, self.cluster.cluster_id
+
+    def restored_root_hash(self) -> bytes | None:
+        """Returns the hash of the root password in the restored data; None without authentication. Raises OSError."""
+        return self.root_hash or read_root_hash(self.snapshot.path)
 
 
 def write_member(new_member: NewMember, member: str, wal: str, is_temporary: bool = False) -> None:

@@ -11,10 +11,11 @@ from ...backup import recovery, restore_password
 from ...output.lines import table, wrap
 from ...records.cluster import Membership, PlanData
 from ...records.disposal import Disposal
+from ...records.snapshots import DirectoryData
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import PLAYBOOK, advise, wording
-from ...refusals.failure import CLIENT_FAILED, Failure
+from ...refusals.advice import PLAYBOOK, Text, advise, wording
+from ...refusals.failure import CLIENT_FAILED, VERIFICATION_FAILED, Failure
 from ...refusals.refusal import Refusal
 from ..clients.clients import client_targets, inspected_targets
 from ..clients.root_password import is_reset_confirmed
@@ -25,6 +26,10 @@ from ..tls.certificates import planned_certificates
 from .disposal import DataByHost, decided_disposal
 
 _DISABLED = "Authentication is disabled, as in the restored data, so every client has full access."
+_USERS_NEEDED = (
+    "The new cluster has authentication, with etcd_cluster_root_password, although the restored data had none. Clients "
+    "that are not in etcd_cluster_clients are locked out until they have a user (etcd_user and etcd_role)."
+)
 _LABELS = ("", "Time", "Cluster", "Revision", "Keys", "Authentication")
 
 
@@ -83,13 +88,39 @@ def access_text(run: Run) -> str:
     """Returns the plan's notes on what a restore does to the root password and the clients."""
     reloaded = [target["label"] for target in client_targets(run) if target["reload_command"] or target["manifest"]]
     lines = []
-    if replaces_password(run) is True:
+    if run.snapshot_contents["root_login"] == restore_password.DISABLED:
+        lines += wrap(_USERS_NEEDED)
+    elif replaces_password(run) is True:
         lines += wrap("The snapshot's root password is replaced with etcd_cluster_root_password.")
     if run.snapshot_contents["root_login"] == restore_password.UNVERIFIABLE:
         lines += wrap("This controller cannot verify the root password. The hosts do so before any data is replaced.")
     if reloaded:
         lines += wrap(f"These clients are reloaded: {', '.join(reloaded)}.")
     return "".join(f"{line}\n" for line in lines)
+
+
+def survivor_access_text(run: Run, survivor: DirectoryData) -> str:
+    """Returns the note for check mode, which makes no snapshot, if a recovery will enable authentication."""
+    if not run.root_password or survivor["auth_enabled"]:
+        return ""
+    return "".join(f"{line}\n" for line in wrap(_USERS_NEEDED))
+
+
+def check_api_servers(run: Run) -> Refusal | None:
+    """Refuses to enable authentication under the Kubernetes API servers of another tool, which get no user."""
+    has_api_servers = any(
+        host.desired["is_foreign"] and host.options["instance"]["api_servers"] for host in run.everywhere
+    )
+    is_enabling = run.snapshot_contents["root_login"] == restore_password.DISABLED
+    if not (has_api_servers and is_enabling) or codes.WOULD_LOCK_OUT_CLIENTS in run.options["accept"]:
+        return None
+    return Refusal(
+        codes.WOULD_LOCK_OUT_CLIENTS,
+        "etcd_cluster_root_password would enable authentication in the restored data, and lock out the API servers",
+        advise(
+            "Unset that variable. Or use {}, and then create their user.", terms.accept(codes.WOULD_LOCK_OUT_CLIENTS)
+        ),
+    )
 
 
 def is_interrupted(run: Run) -> bool:
@@ -149,23 +180,35 @@ def access_failure(run: Run) -> Failure | None:
         for target, state in failed
     )
     places = ", ".join(dict.fromkeys(target["dest"] for target, _state in failed))
-    step = f"Check its network, its files in {places}, and that its etcd user exists. Then run the playbook again."
+    step = (
+        f"Check its network, and its files in {places}. If it has no etcd user, give it prefixes in "
+        "etcd_cluster_clients, or create the user (etcd_user). Then run the playbook again."
+    )
     return Failure(CLIENT_FAILED, ".\n".join(lines), step)
 
 
+def authentication_failure(run: Run) -> Failure | None:
+    """Returns a failure if a comparison has found authentication disabled, although the inventory has a root password.
+
+    That happens if an earlier run has restored the data without that password.
+    """
+    step = drift_findings.enabling_step(run)
+    if not step:
+        return None
+    return Failure(VERIFICATION_FAILED, "the data is already restored, but authentication is disabled", step)
+
+
 def authentication_steps(run: Run) -> t.Iterator[str]:
-    """Yields advice for the summary if a restore has left authentication disabled, although it should be enabled."""
-    if run.root_password:
-        step = drift_findings.enabling_step(run)
-    elif run.restored and not run.restored["authentication"] and _had_authentication(decided_disposal(run)):
-        if run.desired["is_foreign"]:
-            step = "Enable it again with the tool that manages the cluster."
-        else:
+    """Yields advice for the summary if a restore has enabled authentication, or has lost it for lack of a password."""
+    if not run.restored or run.restored["authentication"]:
+        return
+    if run.restored["root_password_replaced"]:
+        yield _USERS_NEEDED
+    elif _had_authentication(decided_disposal(run)):
+        step: Text = "Enable it again with the tool that manages the cluster."
+        if not run.desired["is_foreign"]:
             deploy = terms.playbook("deploy", accept=f"{codes.WOULD_LOCK_OUT_CLIENTS},{codes.ROOT_PASSWORD_UNKNOWN}")
             step = advise("To enable it again, set etcd_cluster_root_password and run {}.", deploy)
-    else:
-        step = ""
-    if step:
         yield f"{_DISABLED} {wording(step, PLAYBOOK)}"
 
 

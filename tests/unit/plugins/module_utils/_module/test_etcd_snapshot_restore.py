@@ -272,7 +272,33 @@ def test_restore_is_not_finished_with_another_password(tmp_path, protected):
     options = {"snapshot": protected, "root_password": NEW_PASSWORD, "reset_root_password": True}
     assert restore(tmp_path, **options).refusal == "root_password_unknown"
     with locked(tmp_path / "data/member/snap/db"):
-        assert not restore(tmp_path, **options).changed
+        assert restore(tmp_path, **options).refusal == "root_password_unknown"
+
+
+@pytest.mark.parametrize("staged_with", [None, SAVED_PASSWORD])
+def test_password_enables_authentication_in_a_snapshot_without_it(tmp_path, staged_with):
+    restore(tmp_path / "n1", state="staged", name="n1", root_password=staged_with)
+    for name in ("n1", "n2"):
+        assert restore(tmp_path / name, name=name, root_password=NEW_PASSWORD)["root_password_replaced"]
+        assert has_password(tmp_path / name, NEW_PASSWORD)
+    first, second = (read_tree(tmp_path / name)["data/member/snap/db"] for name in ("n1", "n2"))
+    assert first == second
+    assert not any(NEW_PASSWORD.encode() in content for content in read_tree(tmp_path).values())
+    assert not restore(tmp_path / "n2", root_password=NEW_PASSWORD).changed
+
+
+@pytest.mark.parametrize(("first", "second"), [(None, NEW_PASSWORD), (NEW_PASSWORD, None)])
+def test_all_members_have_authentication_or_none(tmp_path, first, second):
+    restore(tmp_path, root_password=first)
+    assert restore(tmp_path, root_password=second).refusal == "root_password_unknown"
+
+
+def test_host_without_bcrypt_restores_no_data_that_would_need_no_login(tmp_path, monkeypatch):
+    fake_function(monkeypatch, root_password, "_bcrypt")
+    assert (restore(tmp_path, root_password=NEW_PASSWORD).refusal, os.listdir(tmp_path)) == (
+        "root_password_unknown",
+        [],
+    )
 
 
 def test_password_is_not_compared_once_the_member_has_applied_an_entry(tmp_path, protected):

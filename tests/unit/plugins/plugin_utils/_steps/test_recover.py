@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import recover
 from tests.support.module_results import default_result, error
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
-from tests.unit.plugins.plugin_utils._steps.states import DATA, SNAPSHOT, restoring
+from tests.unit.plugins.plugin_utils._steps.states import DATA, SNAPSHOT, restoring, with_password
 from tests.unit.plugins.plugin_utils._steps.test_restore import NO_ROOM, ROOM, STAGED, STOP
 
 
@@ -64,6 +64,15 @@ def test_a_recovery_assesses_the_data_first_and_ends_if_quorum_returns(after_sto
     step = play("recover.plan_recovery", recovering().context(), {"after_stop": after_stop}, etcd_recovery_plan=answer)
     assert (step.outcome, len(step.all("member_data"))) == (outcome, reads)
     assert (step.calls[0].args["survivor"], step.calls[0].args["database_only"]) == ("n2", False)
+
+
+@pytest.mark.parametrize("is_enabled", [False, True])
+def test_check_mode_shows_that_authentication_is_enabled(is_enabled):
+    run = with_password(recovering(check_mode=True))
+    run.of["h2"]["data_dir"]["directory"]["auth_enabled"] = is_enabled
+    answer = {"action": "recover", "survivor": "n2", "changed": True}
+    text = play("recover.plan_recovery", run.context(), etcd_recovery_plan=answer).result["text"]
+    assert ("etcd_cluster_root_password" in text) is not is_enabled
 
 
 def test_the_plan_names_the_rest_of_an_interrupted_recovery():

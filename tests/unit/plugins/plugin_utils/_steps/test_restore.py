@@ -163,10 +163,24 @@ def test_the_started_member_must_have_the_restored_data(was_in_place, cluster_id
     assert (len(step.all("host_cleanup")), step.outcome) == (removes, outcome)
 
 
-@pytest.mark.parametrize(("is_enabled", "labels"), [(True, []), (False, ["etcd_authentication"])])
-def test_restored_data_without_authentication_is_compared_with_the_inventory(is_enabled, labels):
-    state = with_password(restoring()).context(restored={**STAGED, "authentication": is_enabled})
-    assert play("restore.verify_access", state).labels == labels
+@pytest.mark.parametrize(
+    ("restores", "actions", "outcome"),
+    [(["n1"], ["enable"], "ok"), ([], [], "ok"), ([], ["enable"], "verification_failed")],
+)
+def test_data_that_an_earlier_run_has_restored_must_have_authentication(restores, actions, outcome):
+    run = with_password(restoring())
+    run.plan["restore"] = restores
+    answer = {"plan": [{"action": action} for action in actions]}
+    assert play("restore.verify_access", run.context(), etcd_authentication=answer).outcome == outcome
+
+
+@pytest.mark.parametrize(("is_enabled", "file"), [(True, "/etc/password"), (False, None)])
+def test_a_password_file_on_the_host_never_enables_authentication(is_enabled, file):
+    run = restoring()
+    run.shared["snapshot"]["snapshot"]["authentication"] = is_enabled
+    state = run.context()
+    state.desired["credentials"]["root_password_file"] = "/etc/password"
+    assert play("restore.stage", state, df=ROOM).args(STAGE).get("root_password_file") == file
 
 
 def test_a_client_must_be_able_to_read_the_restored_data():

@@ -35,10 +35,10 @@ def by(user, request):
         ("new", [by("app", setting("other"))], "unverifiable"),
         ("new", [by("root", setting("other", kind="user_add"))], "current"),
         ("new", [by("root", {"user_delete": {"name": "root"}})], "current"),
-        ("old", [by("root", {"disable": b""})], "unused"),
-        (None, [{"enable": b""}, setting("other")], "unused"),
+        ("old", [by("root", {"disable": b""})], "disabled"),
+        (None, [{"enable": b""}, setting("other")], "disabled"),
         (None, [setting("other", kind="user_add"), {"enable": b""}], "neither"),
-        (None, [setting("old", kind="user_add"), {"user_delete": {"name": "root"}}, {"enable": b""}], "unused"),
+        (None, [setting("old", kind="user_add"), {"user_delete": {"name": "root"}}, {"enable": b""}], "disabled"),
     ],
 )
 def test_last_allowed_change_decides(tmp_path, stored, requests, expected):

@@ -18,6 +18,7 @@ from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
 
 SNAPSHOT = {"cluster_id": None, "revision": 15, "authentication": True}
+OPEN = {"cluster_id": "new", "authentication": False, "root_password_replaced": False}
 CLIENT = {
     "name": "app",
     "type": "generic",
@@ -40,7 +41,13 @@ def restoring(login="current", **options):
 
 @pytest.mark.parametrize(
     ("match", "may_reset", "expected"),
-    [("current", True, False), ("unused", True, False), ("previous", False, True), ("neither", True, True)],
+    [
+        ("current", True, False),
+        ("unused", True, False),
+        ("previous", False, True),
+        ("neither", True, True),
+        ("disabled", False, True),
+    ],
 )
 def test_password_is_replaced_only_if_it_differs(match, may_reset, expected):
     assert restore_password.replaces_password(match, may_reset) is expected
@@ -83,17 +90,39 @@ def test_only_a_restore_verifies_the_access_of_clients():
 
 def test_disabled_authentication_gets_the_consents_that_deploy_needs():
     run = restoring()
-    assert list(restoration.authentication_steps(run.context(root_password="secret"))) == []
+    assert restoration.authentication_failure(run.context(root_password="secret")) is None
     found = {"differences": differences.authentication_differences(["enable"]), "consents": ["would_lock_out_clients"]}
-    (step,) = restoration.authentication_steps(run.context(root_password="secret", compared_access=found))
-    assert "quorum.etcd.deploy -e etcd_cluster_accept=would_lock_out_clients." in step
+    failure = restoration.authentication_failure(run.context(root_password="secret", compared_access=found))
+    assert failure.code == "verification_failed"
+    assert "quorum.etcd.deploy -e etcd_cluster_accept=would_lock_out_clients." in playbook_step(failure)
+
+
+def test_plan_and_summary_say_that_clients_need_users_once_authentication_is_enabled():
+    context = restoring("disabled").context(restored={**OPEN, "root_password_replaced": True})
+    (step,) = restoration.authentication_steps(context)
+    assert restoration.access_text(context).split() == step.split()
+
+
+@pytest.mark.parametrize(
+    ("login", "api_servers", "accept", "code"),
+    [
+        ("disabled", ["/manifest"], [], "would_lock_out_clients"),
+        ("disabled", ["/manifest"], ["would_lock_out_clients"], None),
+        ("disabled", [], [], None),
+        ("current", ["/manifest"], [], None),
+    ],
+)
+def test_authentication_is_not_enabled_under_api_servers_without_consent(login, api_servers, accept, code):
+    run = restoring(login, accept=accept).discover(instance(api_servers=api_servers))
+    refusal = restoration.check_api_servers(run.context())
+    assert (refusal and refusal.code) == code
 
 
 @pytest.mark.parametrize("was_enabled", [False, True])
 def test_without_a_password_only_lost_authentication_is_reported(was_enabled):
     run = restoring()
     run.plan["disposal"] = {**NOTHING, "found": {"h1": {"authentication": was_enabled}}}
-    context = run.context(restored={"cluster_id": "new", "authentication": False})
+    context = run.context(restored=OPEN)
     assert len(list(restoration.authentication_steps(context))) == was_enabled
 
 
@@ -189,11 +218,10 @@ def test_deploy_is_not_offered_to_enable_authentication_on_another_tools_cluster
     run = restoring().discover(instance())
     run.plan["disposal"] = {**NOTHING, "found": {"h1": {"authentication": True}}}
     compared = {"differences": differences.authentication_differences(["enable"]), "consents": []}
-    without_password = run.context(restored={"cluster_id": "new", "authentication": False})
+    without_password = run.context(restored=OPEN)
     with_password = run.context(root_password="secret", compared_access=compared)
-    for context in (without_password, with_password):
-        (step,) = restoration.authentication_steps(context)
-        assert "quorum.etcd.deploy" not in step
+    (step,) = restoration.authentication_steps(without_password)
+    assert "quorum.etcd.deploy" not in step + playbook_step(restoration.authentication_failure(with_password))
 
 
 def test_another_tools_quota_is_not_raised_in_the_inventory():
