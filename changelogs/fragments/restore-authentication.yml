@@ -6,3 +6,6 @@ security_fixes:
 bugfixes:
   - >-
     etcd_cluster role - ``restore`` and ``recover`` fail if a managed client without ``prefixes`` has no etcd user.
+  - >-
+    etcd_cluster role, etcd_snapshot_restore - a backup directory that cannot be listed causes ``later_writes_exist``. It
+    was treated as empty.

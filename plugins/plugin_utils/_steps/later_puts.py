@@ -14,7 +14,7 @@ import os
 import tempfile
 
 from ...module_utils._core.archive.states import states_of
-from ...module_utils._core.backup.later_writes import BACKUP, DATABASE, INCREMENT, KnownState, later_states
+from ...module_utils._core.backup.later_writes import BACKUP, DATABASE, INCREMENT, UNLISTED, KnownState, later_states
 from ...module_utils._core.backup.names import time_in_name
 from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.keys.patterns import Selection
@@ -100,6 +100,8 @@ class _OtherSources:
         """Reads a later backup unless its writes are known, or notes why a file is not read."""
         if state.kind == INCREMENT:
             self._unread.append((state, "it is damaged or encrypted, or no backup leads to it"))
+        elif state.kind == UNLISTED:
+            self._unread.append((state, "the directory cannot be listed"))
         elif state.kind == BACKUP and not any(span.covers(state) for span in self._spans):
             try:
                 self._add_backup(state.path)

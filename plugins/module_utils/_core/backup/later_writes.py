@@ -20,6 +20,7 @@ BACKUP = "backup"
 INCREMENT = "increment"
 DATABASE = "database"
 WAL = "wal"
+UNLISTED = "unlisted"
 # A restore raises the revision by at least this much.
 RESTORE_MARGIN = 500_000_000
 _OPTION_OF = {variable: option for option, variable in terms.VARIABLES.items()}
@@ -108,7 +109,7 @@ def _has_only_time(state: KnownState) -> bool:
 def _contains(cover: KnownState, state: KnownState) -> bool:
     """Returns whether one state has every write of another."""
     if _has_only_time(state):
-        return state.time < cover.time
+        return state.kind != UNLISTED and state.time < cover.time
     if not cover.is_same_cluster(state) or state.revision > cover.revision > 0:
         return False
     if cover.kind == WAL:
@@ -154,6 +155,10 @@ def later_writes_refusal(
 ) -> Refusal:
     """Returns the refusal for a result that would lack writes. `source` and `playbook` are as in `source_step`."""
     latest = later[0]
+    if latest.kind == UNLISTED:
+        message = f"{latest.label} cannot be listed, and may have writes that the result would lack"
+        steps = in_order("Make that directory readable, and run this again.", loss_step(accept))
+        return Refusal(codes.LATER_WRITES_EXIST, message, steps)
     facts = {
         "cluster": latest.cluster_id,
         "entry": latest.raft_index,

@@ -32,7 +32,7 @@ from ..backup.age import is_encrypted
 from ..backup.catalog import is_replayed
 from ..backup.encrypted import Identity, decrypt_into
 from ..backup.snapshot_input import refusals_naming
-from ..backup.verification import read_snapshot
+from ..backup.verification import path_error, read_snapshot
 from ..cluster.exceptions import Refused
 from ..data.known_state import named_state
 from ..host.atomic import remove_tree
@@ -170,7 +170,8 @@ class Bucket:
     def _unread(self, since: float = 0, member_ids: t.Container[str] = ()) -> list[Refusal]:
         """Returns why directories, and files from this time on, cannot be read. Omits these members' increments."""
         files = [file for file in self.survey.unread if not (0 < file.taken_at < since or file.member_id in member_ids)]
-        return [*self.survey.files.unreadable, *(file.refusal for file in files)]
+        directories = [path_error(path, error).refusal for path, error in self.survey.files.unreadable.items()]
+        return [*directories, *(file.refusal for file in files)]
 
     def _attempt(self, history: History, backup: Series, until: str, reads_all: bool, stops: bool) -> Selected:
         """Verifies one backup, and bundles the increments that continue it in a new directory."""

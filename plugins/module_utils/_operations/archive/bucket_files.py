@@ -13,10 +13,8 @@ import typing as t
 from ..._core.archive.increments import Name, entries_in_name, parse_name, parse_unfinished_name
 from ..._core.archive.listing import Location
 from ..._core.backup.names import parse_backup_name
-from ..._core.refusals.refusal import Refusal
 from ..backup.catalog import identify_backup
 from ..backup.snapshot_records import SUFFIX
-from ..backup.verification import path_error
 from .directory import IncrementPath
 
 _MAY_BE_SNAPSHOT = re.compile(r"\.db|snap", re.IGNORECASE)
@@ -43,7 +41,7 @@ class BucketFiles:
     """The files of some directories. `increments` has each series under its stem: its paths up to the member ID.
 
     `remnants` are named after a backup or an increment, like an unfinished transfer or a record. `unknown` has the
-    other files that may be snapshots, and `unreadable` a refusal for each directory that cannot be listed.
+    other files that may be snapshots, and `unreadable` the error for each directory that cannot be listed.
     """
 
     def __init__(self) -> None:
@@ -51,7 +49,7 @@ class BucketFiles:
         self.increments: dict[str, list[File]] = {}
         self.remnants: list[str] = []
         self.unknown: list[str] = []
-        self.unreadable: list[Refusal] = []
+        self.unreadable: dict[str, OSError] = {}
         self._visited: set[str] = set()
 
     def add_tree(self, directory: str, levels: float = math.inf) -> BucketFiles:
@@ -66,7 +64,7 @@ class BucketFiles:
         """Adds the files in and below a backup's directory, and in those beside it, which other hosts may have."""
         own = os.path.dirname(backup)
         self.add_tree(own, _LEVELS_BELOW_BACKUP)
-        unreadable = list(self.unreadable)
+        unreadable = dict(self.unreadable)
         is_nested = os.path.basename(own) == _ENCRYPTED
         parent = os.path.dirname(os.path.dirname(own) if is_nested else own)
         for directory in self._add_directory(parent):
@@ -91,7 +89,7 @@ class BucketFiles:
                     elif not entry.name.startswith(".") and entry.name != "lost+found":
                         subdirectories.append(entry.path)
         except OSError as error:
-            self.unreadable.append(path_error(directory, error).refusal)
+            self.unreadable[directory] = error
         return sorted(subdirectories)
 
     def _add_file(self, entry: os.DirEntry[str]) -> None:

@@ -17,7 +17,7 @@ import typing as t
 from ..._core.archive.histories import START_SECONDS, History, Series, Span, histories_of
 from ..._core.archive.increments import Header, Name, parse_unfinished_name
 from ..._core.archive.states import furthest_states
-from ..._core.backup.later_writes import BACKUP, INCREMENT, RESTORE_MARGIN, KnownState
+from ..._core.backup.later_writes import BACKUP, INCREMENT, RESTORE_MARGIN, UNLISTED, KnownState
 from ..._core.backup.names import BackupName, parse_backup_name, time_in_name
 from ..._core.backup.snapshot_refusals import damaged
 from ..._core.refusals import refusal as codes
@@ -129,8 +129,16 @@ class Survey:
                 self.strays.append(_unread_state(path))
 
     def states(self, is_on_host: bool = False) -> list[KnownState]:
-        """Returns the furthest states that the files show of each cluster, and those of the stray files."""
-        return [*self.states_in(self.histories, is_on_host), *self.strays]
+        """Returns the furthest states that the files show of each cluster, and those of the stray files.
+
+        A directory that exists but cannot be listed may have any state.
+        """
+        unlisted = [
+            KnownState(UNLISTED, os.path.join(path, ""), "")
+            for path, error in self.files.unreadable.items()
+            if not isinstance(error, (FileNotFoundError, NotADirectoryError))
+        ]
+        return [*self.states_in(self.histories, is_on_host), *self.strays, *unlisted]
 
     def states_in(self, histories: t.Iterable[History], is_on_host: bool = False) -> list[KnownState]:
         """Returns the furthest states of these histories."""

@@ -24,6 +24,7 @@ from tests.unit.plugins.module_utils._core.role.data.test_deletions import comma
 from tests.unit.plugins.module_utils._core.role.data.test_key_restore import outcomes
 from tests.unit.plugins.module_utils._core.role.runs import Run
 from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import ScriptedBucket, damage
+from tests.unit.plugins.module_utils._operations.archive.test_known_states import deny_listing
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
 from tests.unit.plugins.plugin_utils._steps.states import with_logs, with_state
 from tests.unit.plugins.plugin_utils._steps.test_replay import GAP
@@ -204,6 +205,14 @@ def test_increments_count_although_they_end_before_the_deletion(week, cluster_id
 def test_increments_reach_the_present_unless_the_cluster_was_created_again(week, difference, outcome):
     week.bucket.save("c", "n1")
     assert week.plan([{}], answers={"member_replay compared": {"difference": difference}}).outcome == outcome
+
+
+def test_a_directory_that_cannot_be_listed_is_evidence(week, monkeypatch):
+    directory = week.monday.parent / "private"
+    directory.mkdir()
+    deny_listing(monkeypatch, directory)
+    step = week.plan()
+    assert (step.outcome, str(directory) in step.result["msg"]) == (REFUSED, True)
 
 
 def test_a_damaged_increment_is_evidence(week):
