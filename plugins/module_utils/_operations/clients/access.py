@@ -35,7 +35,7 @@ def access_problem(directory: str, urls: t.Sequence[str], login: str, prefixes: 
 
 
 def _read(endpoint: Endpoint, connection: Connection, prefixes: t.Sequence[str]) -> None:
-    """Reads the prefixes. Without any, the client's permissions are unknown, so it only needs a user. Raises EtcdError."""
+    """Reads the prefixes. A client without any has unknown permissions, and only needs a user. Raises EtcdError."""
     try:
         for prefix in prefixes or [""]:
             endpoint.count_keys(prefix.encode("utf-8") or b"\0")
