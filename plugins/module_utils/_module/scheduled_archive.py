@@ -12,7 +12,6 @@ import contextlib
 import functools
 import os
 import time
-import typing as t
 
 from .._client.errors import EtcdError
 from .._core.archive.increments import parse_name

@@ -491,8 +491,8 @@ argument_specs:
           - Public keys for which C(age) encrypts every backup on the controller and off-site.
           - The controller needs C(age), and so do hosts with an off-site command. Backups on a host stay plain.
           - Each item is an age or SSH public key, or the content of a recipients file.
-          - With an off-site command, or once a cluster encrypts, only a literal V([]) that you set gives plaintext. With
-            a blank or missing value, runs that would store a backup or write the backup timer are then refused.
+          - With an off-site command, or once a cluster encrypts, only a literal V([]) that you set gives plaintext.
+            With a blank or missing value, runs that would store a backup or write the backup timer are then refused.
         type: list
         elements: str
         default: []

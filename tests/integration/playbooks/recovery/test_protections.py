@@ -18,6 +18,7 @@ import pytest
 from tests.support import findings
 from tests.support.age_keys import new_key
 from tests.support.ansible_playbook import ansible_environment
+from tests.support.checkouts import staged_files
 from tests.support.next_steps import step_of
 from tests.support.site import CLOSED_PORT, Site, codes, hosts_with_systemd, shared_directory
 
@@ -101,6 +102,34 @@ def test_timers_stop_encrypting_only_on_request(tmp_path, recipient):
         refusal(site, "deploy")
         assert removed(site.play("deploy", *plain)) == {}
         site.play("backup")
+
+
+def test_git_stages_no_secret_and_a_command_for_the_directory_is_refused(tmp_path):
+    with hosts_with_systemd(tmp_path, "n1") as hosts:
+        site = Site(tmp_path, hosts, certificates="private_ca", backup_recipients=[], **TIMER)
+
+        def staged_secrets():
+            return [name for name in staged_files(tmp_path) if name.startswith(("etcd-ca/", "etcd-backups/"))]
+
+        site.play("deploy")
+        site.play("backup")
+        (backup,) = tmp_path.glob("etcd-backups/*/*.db")
+        assert (staged_secrets(), len(list(tmp_path.glob("etcd-ca/*/ca.key")))) == ([], 1)
+        for path in tmp_path.glob("etcd-*/*/.gitignore"):
+            path.unlink()
+        site.play("deploy", "--check")
+        assert staged_secrets()
+        assert (site.changes("deploy"), staged_secrets()) == ([], [])
+
+        site.variables["backup_host_offsite_command"] = ["rclone", "sync", "{directory}", "offsite:"]
+        failure = site.failure("restore", restore_from=str(backup), forget="etcd")
+        assert '["rclone", "copy", "{path}", "offsite:"]' in failure["refusal"]["message"] + step_of(failure)
+        assert "{directory}" in str(findings.findings_in(site.run("check")))
+        site.play("backup")
+        site.variables["backup_offsite_command"] = site.variables["backup_host_offsite_command"]
+        assert site.failure("backup")["refusal"]["code"] == "invalid_variable"
+        site.play("status")
+        site.play("maintain")
 
 
 def test_a_cluster_without_timers_encrypts_until_it_is_wiped(tmp_path, recipient):

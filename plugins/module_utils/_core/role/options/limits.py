@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Refuses a run that would discard more data, or protect it less, than intended because a variable's name is misspelled."""
+"""Refuses a run that would discard or expose more data than intended because a variable's name is misspelled."""
 
 from __future__ import annotations
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import encryption
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser, validation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
 
 SECRET = "AGE-SECRET-KEY-1TESTONLY"
 
