@@ -64,7 +64,10 @@ class BucketFiles:
         """Adds the files in and below a backup's directory, and in those beside it, which other hosts may have."""
         own = os.path.dirname(backup)
         self.add_tree(own, _LEVELS_BELOW_BACKUP)
-        unreadable = dict(self.unreadable)
+        # A backup in /tmp has other users' private directories below it.
+        unreadable = {
+            path: error for path, error in self.unreadable.items() if path == own or _owner(path) == _owner(backup)
+        }
         is_nested = os.path.basename(own) == _ENCRYPTED
         parent = os.path.dirname(os.path.dirname(own) if is_nested else own)
         for directory in self._add_directory(parent):
@@ -125,3 +128,10 @@ def parse_location(path: str) -> Location | None:
     if not os.path.lexists(path) and os.path.isdir(directory) and _LABEL.fullmatch(label):
         return Location(os.path.abspath(directory), label)
     return None
+
+
+def _owner(path: str) -> int | None:
+    try:
+        return os.stat(path).st_uid
+    except OSError:
+        return None

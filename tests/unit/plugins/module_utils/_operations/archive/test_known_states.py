@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_wri
     KnownState,
     later_states,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import known_states
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import bucket_files, known_states
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
@@ -54,3 +54,12 @@ def test_the_directory_of_a_named_backup_counts_but_not_one_beside_it(tmp_path, 
         known_states.require_latest(path, read_snapshot(path), str(tmp_path / "data"))
     assert raised.value.refusal.code == "later_writes_exist"
     assert str(tmp_path / name) in raised.value.refusal.message
+
+
+def test_a_private_directory_of_another_user_below_a_named_backup_does_not_count(tmp_path, monkeypatch):
+    private = tmp_path / "systemd-private"
+    private.mkdir()
+    path = str(shutil.copy(SNAPSHOT, tmp_path))
+    deny_listing(monkeypatch, private)
+    monkeypatch.setattr(bucket_files, "_owner", lambda owned: int(owned == str(private)))
+    assert bucket_files.BucketFiles().add_around(path).unreadable == {}
