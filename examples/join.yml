@@ -43,9 +43,3 @@
         name: "{{ inventory_hostname }}"
         peer_urls: "{{ peer_url }}"
         state: promoted
-
-    - name: Verify that it is a healthy voting member
-      quorum.etcd.etcd_gate:
-        name: "{{ inventory_hostname }}"
-        state: running
-      when: not ansible_check_mode

@@ -12,14 +12,3 @@
         name: "{{ member | default(omit) }}"
         member_id: "{{ member_id | default(omit) }}"
         state: absent
-      register: removal
-
-    - name: Verify that the member is gone
-      ansible.builtin.assert:
-        that: removal is changed or member_id is defined or not unhealthy
-        quiet: true
-        fail_msg: >-
-          No member has that name, but an unhealthy member may have another name, or none yet.
-          If you meant one of them, remove it with -e member_id=ID. Unhealthy members: {{ unhealthy | join(', ') }}.
-      vars:
-        unhealthy: "{{ removal.members | rejectattr('healthy') | map(attribute='id') | list }}"

@@ -17,6 +17,22 @@
       failed_when: attempt.refusal.code | default('none') != 'would_lose_quorum'
       when: groups.former[0] in cluster.members | map(attribute='name')
 
+    - name: Verify that the dead member does not count as promoted
+      quorum.etcd.etcd_member:
+        name: "{{ groups.former[0] }}"
+        state: promoted
+        wait_timeout: 1
+      register: promotion
+      failed_when: promotion.refusal.code | default('none') != 'member_unhealthy'
+      when: attempt is not skipped
+
+    - name: Verify that a removal under another name is refused while the member is down
+      quorum.etcd.etcd_member:
+        name: name-of-its-host
+        state: absent
+      register: removal
+      failed_when: removal.refusal.code | default('none') != ('none' if attempt is skipped else 'member_may_remain')
+
     - name: List the members with etcdctl
       ansible.builtin.command: etcdctl member list
       environment:

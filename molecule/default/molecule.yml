@@ -1,5 +1,5 @@
 ---
-# One member grows to three, three tasks per join.
+# One member grows to three, three tasks per join. A removal by an inexact name is then refused.
 # Groups: `initial` has the members at the start, and `etcd` those at the end.
 driver:
   name: docker

@@ -20,6 +20,7 @@ options:
     choices:
       - allocation_conflict
       - already_restored
+      - ambiguous_name
       - another_learner
       - below_min_fault_tolerance
       - ca_lost
@@ -35,11 +36,13 @@ options:
       - later_writes_exist
       - learner_not_live
       - learner_not_ready
+      - member_may_remain
       - member_unstarted
       - misspelled_variable
       - offsite_unusable
       - other_cluster_backup
       - peer_url_unreachable
+      - prefixes_not_enforced
       - quorum_can_return
       - quota_exceeded
       - quota_unknown

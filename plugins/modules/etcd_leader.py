@@ -27,7 +27,8 @@ extends_documentation_fragment:
 options:
   member:
     description:
-      - The name or ID of the member that should be the leader. Names take precedence over IDs.
+      - The name or ID of the member that should be the leader. A name that is also the host or ID of another
+        member is refused.
     type: str
   away_from:
     description:

@@ -16,10 +16,9 @@ description:
     calculation and the next step in RV(refusal). Some checks can be overridden with O(accept).
   - To add a member, register it with O(state=present), start etcd on its host with RV(environment), and then use
     O(state=promoted). By default, the member joins as a learner, so it does not affect the quorum while it catches up.
-  - A voting member that is down still satisfies O(state=present) and O(state=promoted), with a warning. To verify that
-    it is healthy, end the play with M(quorum.etcd.etcd_gate).
   - At least one of O(name), O(peer_urls) and O(member_id) is required. If they identify different members, the module
-    refuses with V(ambiguous_identity).
+    refuses with V(ambiguous_identity). It refuses with V(ambiguous_name) if only O(name) selects the member, and is
+    also the host or ID of another.
   - A lock in etcd serializes concurrent changes by this collection, even from different controllers. To complete an
     interrupted task, run it again.
 author:
@@ -49,13 +48,15 @@ options:
     description:
       - V(present) ensures that the member is registered with exactly the URLs in O(peer_urls). A missing member is
         added, and the peer URLs of an existing member are updated. If the cluster has no quorum until this member
-        starts, as after C(etcdctl member add) on a single member, the module warns and returns RV(environment).
-      - V(promoted) ensures that the member has started and is a voting member. The module waits for a learner to catch
+        starts, as after C(etcdctl member add) on a single member, the module warns and returns RV(environment). A
+        voting member that is down satisfies this state, so that a later task can start it.
+      - V(promoted) ensures that the member is a healthy voting member. The module waits for a learner to catch
         up, verifies that it is live and that the voting members can connect to it, and promotes it. etcd needs five to
         ten seconds after the registration to test those connections. The module waits for that even beyond
         O(wait_timeout).
       - V(absent) ensures that the member is removed. The member may be down, and does not have to be listed in
-        O(endpoints). If no member matches, the module warns about each member that is down or has a similar name.
+        O(endpoints). If no member matches, the module refuses with V(member_may_remain) if a member is down, or has a
+        similar name, host, URL or ID.
     type: str
     choices:
       - present
@@ -150,41 +151,21 @@ EXAMPLES = r"""
           - https://10.0.0.4:2380
         state: promoted
 
-    - name: Verify that it is a healthy voting member
-      quorum.etcd.etcd_gate:
-        name: n4
-        state: running
-      when: not ansible_check_mode
+- name: Remove n2 only if the cluster still tolerates one failure afterwards
+  quorum.etcd.etcd_member:
+    endpoints:
+      - http://10.0.0.1:2379
+    name: n2
+    state: absent
+    min_fault_tolerance: 1
 
-- name: Remove the member n2
-  block:
-    - name: Remove it only if the cluster still tolerates one failure afterwards
-      quorum.etcd.etcd_member:
-        endpoints:
-          - http://10.0.0.1:2379
-        name: n2
-        state: absent
-        min_fault_tolerance: 1
-      register: removal
-
-    - name: Verify that it is gone, and not down under another name
-      ansible.builtin.assert:
-        that: removal is changed or removal.members | map(attribute='healthy') is all
-
-- name: Remove an unstarted member, which has no name
-  block:
-    - name: Remove it by its peer URL
-      quorum.etcd.etcd_member:
-        endpoints:
-          - http://10.0.0.1:2379
-        peer_urls:
-          - http://10.0.0.9:2380
-        state: absent
-      register: removal
-
-    - name: Verify that no unstarted member is left
-      ansible.builtin.assert:
-        that: removal.members | map(attribute='started') is all
+- name: Remove an unstarted member, which has no name, by its peer URL
+  quorum.etcd.etcd_member:
+    endpoints:
+      - http://10.0.0.1:2379
+    peer_urls:
+      - http://10.0.0.9:2380
+    state: absent
 
 - name: Change the peer URL of n2, which must already listen on the new one
   module_defaults:

@@ -32,7 +32,7 @@ NOT_ON_FOREIGN = """
     untrusted_certificate ca_lost would_lock_out_clients v2_requests_in_log
     members_not_stored member_marked_removed raft_files_unread preflight_failed rollback_failed rollback_unsafe
     uninstall_unconfirmed cluster_name_mismatch ca_stale root_password_lost client_failed variables_not_loaded
-    data_too_old
+    data_too_old prefixes_not_enforced
 """
 # These can occur there, but only a module or a managed cluster tests their advice.
 NOT_TESTED_ON_FOREIGN = """
@@ -40,7 +40,7 @@ NOT_TESTED_ON_FOREIGN = """
     not_a_learner cluster_unsettled peer_url_in_use member_not_found version_unsupported version_bug
     downgrade_in_progress lease_lost masked_result quota_unknown survivor_behind rehearsal_failed too_little_room
     permission_denied not_etcd server_error needs_all_hosts v2_keys disk_full disk_read_only disk_error
-    play_unsupported ansible_unsupported python_unsupported
+    play_unsupported ansible_unsupported python_unsupported member_may_remain ambiguous_name
     invalid_variable inventory_differs binary_unavailable strategy_unsupported verification_failed job_failed
     encryption_failed identity_unusable wal_incomplete wal_mismatch entry_not_committed
     already_restored quota_exceeded keys_differ no_keys_selected other_cluster_backup

@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 
 from ...module_utils._core.refusals.advice import INTERIM_VARIABLE
 from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
+from ...module_utils._core.refusals.refusal import AMBIGUOUS_NAME
 from ...module_utils._core.role.install.files import first_start_file
 from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.group import other_host, query_host
@@ -33,9 +34,10 @@ def waiting_call(step: Step, module: str, **args: t.Any) -> Call:
     return step.etcd(module, **{"accept": options["accept"], "wait_timeout": options["wait_timeout"], **args})
 
 
-def gate_call(step: Step, state: str, name: str | None = None, **args: t.Any) -> Call:
+def gate_call(step: Step, state: str, name: str | None = None, accept: t.Sequence[str] = (), **args: t.Any) -> Call:
     """Returns the call that waits until the member `name`, or else every member, is in `state`."""
-    return step.etcd("etcd_gate", state=state, name=name, wait_timeout=step.run.options["wait_timeout"], **args)
+    # The role's own names are those of members, never of hosts.
+    return waiting_call(step, "etcd_gate", state=state, name=name, accept=[*accept, AMBIGUOUS_NAME], **args)
 
 
 def service_call(run: Run, state: str, **args: t.Any) -> Call:
@@ -180,6 +182,7 @@ def _restart_call(step: Step, change_record: str | None) -> Call:
         "data_dir": run.options["data_dir"] if run.desired["is_foreign"] else None,
         "run_id": lease.run_id(step),
         "change_record": change_record,
+        "accept": [*run.options["accept"], AMBIGUOUS_NAME],
         # A member with new peer URLs is awaited in the next move.
         "wait_for_return": not run.move["has_new_peer_urls"],
     }
@@ -270,9 +273,9 @@ def join(step: Step) -> Result:
 def await_voter(step: Step) -> Result:
     """Waits until a voting member is healthy after its first start."""
     move = step.run.move
-    # Until the member has published its name, only etcd_member can find it, by its peer URLs.
-    first_start = waiting_call(step, "etcd_member", state="promoted", name=move["name"], peer_urls=move["peer_urls"])
-    return step.calls(first_start, gate_call(step, "started", move["name"]))[-1]
+    return step.call(
+        waiting_call(step, "etcd_member", state="promoted", name=move["name"], peer_urls=move["peer_urls"])
+    )
 
 
 @writes(MOVE_QUERY_HOST)

@@ -14,6 +14,7 @@ from ...module_utils._core.role.data import disposal, later_states, restoration
 from ...module_utils._core.role.data.new_origin import survivor_time
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import conditions, host_prerequisites
+from ...module_utils._core.role.run.names import check_survivor_name
 from ...module_utils._core.role.run.requests import recovery_hosts
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._operations.backup import snapshot_records
@@ -51,6 +52,7 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
     """
     run = step.run
     options = run.options
+    step.require(check_survivor_name(run))
     args = {
         "hosts": recovery_hosts(run),
         "unreachable": run.lost_hosts,

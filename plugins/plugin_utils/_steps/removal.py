@@ -10,6 +10,7 @@ from ...module_utils._core.role.data.former_hosts import leaving_host
 from ...module_utils._core.role.data.removal import leaving_member
 from ...module_utils._core.role.existing.startable import check_remaining_disks
 from ...module_utils._core.role.run.cluster_checks import check_member_removed
+from ...module_utils._core.role.run.names import check_names
 from ...module_utils._core.role.run.state import Run
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
@@ -24,16 +25,18 @@ def is_leaving(run: Run) -> bool:
 
 @reads(QUERY_HOST)
 def check(step: Step) -> Result:
-    """Shows the side effects of the removal, and checks that a healthy member can be removed."""
+    """Checks the name, shows the side effects of the removal, and checks that a healthy member can be removed."""
     run = step.run
     name = run.options["member"]
+    listed = run.status.get("members", ())
+    step.require(check_member_removed(run, [member for member in listed if member["name"] != name]))
+    step.require(check_names(run, [name], listed))
     for member in filter(is_leaving, run.everywhere):
         units = ", ".join(member.observed["service"]["dependents"])
         if units:
             step.show(
                 f"These units on {member.host} depend on etcd, and stay stopped once the member is removed: {units}"
             )
-    listed = run.status.get("members", ())
     names = [member["name"] for member in listed if name == member["name"] or name.lower() == f"0x{member['id']}"]
     step.require(check_remaining_disks(run, listed, names))
     reviewed = protections.review(step, leaving=[leaving_host(run)])

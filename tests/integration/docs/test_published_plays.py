@@ -248,7 +248,7 @@ def test_member_that_the_name_misses_is_removed_by_the_id_that_the_play_names(si
     STATES[state](site)
 
     (message,) = run_play(site, "guide remove", "-e", "member=server-4")
-    member_id = re.search(r"members: (\w+)\.", message).group(1)
+    member_id = re.search(r'member_id: "(\w+)"', message).group(1)
 
     # The second run finds nothing to remove.
     for _run in range(2):

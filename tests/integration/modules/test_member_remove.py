@@ -5,11 +5,10 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
 from etcd_testbed import Cluster, Member, waiting
+from tests.support.next_steps import options_in, step_of
 from tests.support.timing import NEVER
 
 from .driver import ensure, ensure_without_waiting, join, listed, untouched, voters, writable
@@ -294,10 +293,32 @@ def test_a_learner_that_never_started_is_removed_by_name_and_peer_url(cluster: C
 def test_a_name_alone_does_not_prove_the_absence_of_a_member_that_never_started(cluster: Cluster):
     with untouched(cluster):
         run = ensure(cluster, name=cluster.members[-1].name, state="absent")
-    assert run.changed is False
+    assert run.refusal == "member_may_remain"
 
-    (member_id,) = re.findall(r'member_id: "(\w+)"', run.warnings)
-    assert ensure(cluster, member_id=member_id, state="absent").done == ["remove"]
+    assert ensure(cluster, **options_in(step_of(run.json), "state")).done == ["remove"]
+
+
+@pytest.mark.follows("member_may_remain")
+@pytest.mark.etcd(size=3, strict=False)
+def test_a_removal_that_misses_its_member_is_refused(cluster: Cluster):
+    target = cluster.followers[0]
+    missed = {"name": f"{target.name}.example.org", "state": "absent"}
+    with untouched(cluster):
+        run = ensure(cluster, **missed)
+        assert run.refusal == ensure(cluster, **missed, check_mode=True).refusal == "member_may_remain"
+        assert ensure(cluster, **missed, **options_in(step_of(run.json), "accept")).ok
+
+    assert ensure(cluster, **options_in(step_of(run.json), "state")).done == ["remove"]
+    assert ensure(cluster, **missed).ok
+
+
+@pytest.mark.etcd(size=5, dead=2, strict=False)
+def test_a_removal_succeeds_while_another_member_is_down_but_its_repetition_needs_consent(cluster: Cluster):
+    first, second = dead_members(cluster)
+    assert ensure(cluster, name=second.name, state="promoted", wait_timeout=0).refusal == "member_unhealthy"
+    removal = ensure(cluster, name=first.name, state="absent")
+    assert (removal.ok, removal.done) == (True, ["remove"])
+    assert ensure(cluster, name=first.name, state="absent").refusal == "member_may_remain"
 
 
 @pytest.mark.parametrize(

@@ -14,7 +14,7 @@ import typing as t
 from ..member.identity import Identity
 from ..member.plan import Plan, Verdict
 from ..member.rolling.leadership import not_ready_reason
-from ..member.suggestions import suggestion
+from ..member.suggestions import advertised_hosts, name_has_one_meaning, suggestion
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise, in_order
@@ -59,7 +59,9 @@ def plan_defragmentation(
 
     `done` lists the steps already applied in this run.
     """
-    refusal = check_changeable(cluster) or _check_names_exist(cluster, names)
+    refusal = (
+        check_changeable(cluster) or _check_names_exist(cluster, names) or _check_names_unique(cluster, names, accept)
+    )
     if refusal:
         return refusal
     due = [
@@ -190,6 +192,19 @@ def _check_names_exist(cluster: Cluster, names: t.Sequence[str]) -> Refusal | No
         f"Use the names of existing members: {', '.join(sorted(name for name in known if name))}.",
         before=quorum_of(cluster),
     )
+
+
+def _check_names_unique(cluster: Cluster, names: t.Sequence[str], accept: t.Container[str]) -> Refusal | None:
+    """Refuses a name that can mean two members."""
+    for name in names:
+        named, *namesakes = _selected_members(cluster, [name])
+        if namesakes:
+            next_step = "Omit members to defragment every member that needs it, or give the members unique names."
+            return Refusal(codes.AMBIGUOUS_IDENTITY, f"several members are named {name}", next_step)
+        refusal = name_has_one_meaning(advertised_hosts(cluster.members), named)
+        if refusal and not refusal.is_accepted(accept):
+            return refusal
+    return None
 
 
 def _check_not_only_voter(cluster: Cluster, due: t.Sequence[Member]) -> Refusal | None:

@@ -14,9 +14,10 @@ from ..refusals import refusal as codes
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
-from ..state.quorum import READY_LAG, has_lost_vote, lag_of
+from ..state.quorum import READY_LAG, is_healthy, lag_of
 from .identity import find
-from .plan import PRESENT, PROMOTED, Goal, Plan, Verdict, has_peer_urls, needs_release_check
+from .plan import FOLLOWER, LEADER, PRESENT, PROMOTED, Goal, Plan, Verdict, has_peer_urls, needs_release_check
+from .suggestions import advertised_hosts, name_has_one_meaning
 
 _CODES_EXPLAINED_BY_PROBES = (
     codes.LEARNER_NOT_STARTED,
@@ -43,10 +44,24 @@ def _plan_observed(cluster: Cluster, goal: Goal) -> Verdict:
         return _plan_without_quorum(cluster, goal, refusal)
     if refusal:
         return refusal
-    target = find(cluster, goal.identity, updates_urls=goal.state == PRESENT)
+    target = select(cluster, goal)
     if isinstance(target, Refusal):
         return target
     return _plan_for_member(cluster, goal, target)
+
+
+def select(cluster: Cluster, goal: Goal) -> Member | Refusal | None:
+    """Returns the member that the goal selects, or None. Refuses if it could mean several."""
+    match = find(cluster, goal.identity, updates_urls=goal.state == PRESENT)
+    if not isinstance(match, Member) or codes.AMBIGUOUS_NAME in goal.accept:
+        return match
+    if goal.identity.member_ids or (goal.identity.peer_urls and has_peer_urls(match, goal)):
+        return match
+    refusal = name_has_one_meaning(advertised_hosts(cluster.members), match)
+    if refusal and goal.state in (LEADER, FOLLOWER):
+        # etcd_leader takes IDs, and has no `accept`.
+        return refusal._replace(next_step="Select the member by its ID, with the prefix 0x.")
+    return refusal or match
 
 
 def _plan_without_quorum(cluster: Cluster, goal: Goal, no_quorum: Refusal) -> Verdict:
@@ -103,12 +118,12 @@ def _is_reached(cluster: Cluster, goal: Goal, target: Member) -> bool:
     """Returns whether the member is in the goal's state, with nothing left to check."""
     if goal.state == PRESENT:
         return has_peer_urls(target, goal) and not needs_release_check(goal, target)
-    return goal.state == PROMOTED and target.is_voter and target.is_started and not has_lost_vote(cluster, target)
+    return goal.state == PROMOTED and target.is_voter and is_healthy(cluster, target)
 
 
 def target_of(cluster: Cluster, goal: Goal) -> Member | None:
     """Returns the member that the goal selects; None if there is none, or if its identity is ambiguous."""
-    match = find(cluster, goal.identity, updates_urls=goal.state == PRESENT)
+    match = select(cluster, goal)
     return match if isinstance(match, Member) else None
 
 

@@ -92,10 +92,7 @@ def find(cluster: Cluster, identity: Identity, updates_urls: bool) -> Member | R
     by_name = _find_by_name(cluster, identity, updates_urls, has_other_match=bool(by_id or by_urls))
     if isinstance(by_name, Refusal):
         return by_name
-    match = _reconcile(identity, by_id, by_name, by_urls, updates_urls)
-    if match is None and not updates_urls:
-        return _check_partial_url_match(cluster, identity)
-    return match
+    return _reconcile(identity, by_id, by_name, by_urls, updates_urls)
 
 
 def _find_by_name(
@@ -125,17 +122,6 @@ def _is_common_name(cluster: Cluster, name: str) -> bool:
     """Returns whether a removed member may have had this name too: the default, a shared one, or the only one."""
     names = [member.name for member in cluster.members if member.is_started]
     return name == _DEFAULT_NAME or names.count(name) > 1 or names == [name]
-
-
-def _check_partial_url_match(cluster: Cluster, identity: Identity) -> Refusal | None:
-    """Refuses a partial match of peer URLs, because reporting that member as absent would be misleading."""
-    owner = address_owner(cluster, identity.peer_urls)
-    if owner is None:
-        return None
-    return _ambiguous(
-        f"no member has exactly the peer URLs {_urls_text(identity)}, but {owner.label} ({hex_id(owner.member_id)}) "
-        f"has {', '.join(owner.peer_urls)}"
-    )
 
 
 def _with_urls(cluster: Cluster, peer_urls: tuple[str, ...]) -> list[Member]:

@@ -40,6 +40,7 @@ class Goal:
     local_member_id: the ID of the member on the host that is about to restart etcd; 0 if unknown.
     assumes_join: in check mode, a promotion assumes that earlier tasks have registered and started the member.
     is_interim: further changes follow, so the fault tolerance after this one is no reason for a warning.
+    was_found: the member existed earlier in this task, so its absence proves that it was removed.
     check_result: refuses, before any change, if the caller could not return its result for the member.
     """
 
@@ -55,6 +56,7 @@ class Goal:
     assumes_join: bool = False
     check_result: MemberCheck | None = None
     is_interim: bool = False
+    was_found: bool = False
 
 
 def has_peer_urls(target: Member, goal: Goal) -> bool:

@@ -12,10 +12,8 @@ from ..refusals.advice import Advice, Text, advise
 from ..state import versions
 from ..state.model import Cluster, Member, hex_id
 from ..state.projection import project
-from ..state.quorum import DISCONNECTED, alarms_of, diagnosis, quorum_of, unhealthy_reason
+from ..state.quorum import alarms_of, quorum_of, unhealthy_reason
 from ..state.steps import Step
-from .identity import Identity
-from .suggestions import suggestion
 
 
 def promotion_warnings(releases: t.Iterable[str]) -> tuple[str, ...]:
@@ -109,24 +107,6 @@ def leadership_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
     return (
         f"The leader {target.label} does not respond, so leadership cannot be moved: writes stop until an election.",
     )
-
-
-def absence_warnings(cluster: Cluster, identity: Identity) -> tuple[Text, ...]:
-    """Warns when a removal matches no member but may have been meant for one: a similar one, or one that is down."""
-    not_found = f"No member matches {identity}, so nothing was removed."
-    warnings: list[Text] = []
-    question = suggestion(cluster, identity)
-    if question:
-        next_step = advise("Use the exact name, or the ID ({}).", Advice("member_id", "etcd_cluster_member=0xID"))
-        warnings.append(f"{not_found} {question}" + next_step)
-    for member in cluster.members:
-        problem = diagnosis(cluster, member)
-        if problem is not None and problem.kind in DISCONNECTED:
-            state = f"{member.label} {problem.description}"
-            warnings.append(
-                advise("{} But {}. If that is the member, remove it ({}).", not_found, state, terms.removal(member))
-            )
-    return tuple(warnings)
 
 
 def unlisted_warning(member: Member) -> Advice:

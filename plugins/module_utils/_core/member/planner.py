@@ -145,14 +145,18 @@ def _registered_joiner_checks(cluster: Cluster, goal: Goal, target: Member) -> t
 
 
 def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
-    """Plans the promotion of a learner. For a voting member, checks that it has started and has its vote."""
+    """Plans the promotion of a learner. For a voting member, checks that it is healthy."""
     if target is None:
         return promotion.promote_target_not_found(cluster, goal.identity)
     if target.is_voter:
         return _checked_plan(
             goal,
             Plan(target=target),
-            (lambda: promotion.voter_started(cluster, target), lambda: check_vote_not_lost(cluster, target)),
+            (
+                lambda: promotion.voter_started(cluster, target),
+                lambda: check_vote_not_lost(cluster, target),
+                lambda: promotion.voter_healthy(cluster, target, goal.accept),
+            ),
         )
     step = Step(PROMOTE, target.member_id, target.name or goal.identity.name, target.peer_urls)
     warnings = (*plan_warnings.promotion_warnings(cluster.versions), *reachability.unverified_warnings(cluster, target))
@@ -179,8 +183,13 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
 def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     """Plans the removal of a member, after a leadership transfer if it is the leader."""
     if target is None:
-        warnings = (*plan_warnings.absence_warnings(cluster, goal.identity), *plan_warnings.alarm_warnings(cluster))
-        return removal.id_not_rounded(cluster, goal.identity) or Plan(warnings=warnings)
+        checks = (
+            lambda: removal.id_not_rounded(cluster, goal.identity),
+            lambda: removal.no_member_meant(cluster, goal.identity),
+        )
+        return _checked_plan(
+            goal, Plan(warnings=plan_warnings.alarm_warnings(cluster)), () if goal.was_found else checks
+        )
     remove = Step(REMOVE, target.member_id, target.name, target.peer_urls)
     warnings = plan_warnings.alarm_warnings(cluster)
     if not goal.is_interim:

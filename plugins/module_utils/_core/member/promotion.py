@@ -16,6 +16,7 @@ from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import Cluster, Member, hex_id
 from ..state.quorum import (
+    ALARMED,
     LAGGING,
     READY_LAG,
     Quorum,
@@ -29,6 +30,7 @@ from ..state.quorum import (
 from ..state.sizes import size_text
 from ..state.steps import Step
 from .identity import Identity
+from .rolling.gate import unhealthy_remedy
 from .suggestions import listing, suggestion, unnamed_candidates
 
 
@@ -65,6 +67,21 @@ def voter_started(cluster: Cluster, target: Member) -> Refusal | None:
         first_start_remedy(cluster, target),
         before=quorum_of(cluster),
     )
+
+
+def voter_healthy(cluster: Cluster, target: Member, accept: t.Container[str]) -> Refusal | None:
+    """Refuses to report a started voting member as promoted while it is unhealthy. Only an alarm is not waited out."""
+    problem = diagnosis(cluster, target)
+    if problem is None or not target.is_started:
+        return None
+    message = f"{target.label} is a voting member, but {problem.description}"
+    if problem.kind == ALARMED:
+        next_step = advise("Fix the cause of the alarm, then disarm it ({}).", terms.DISARM)
+        return Refusal(codes.MEMBER_UNHEALTHY, message, next_step, before=quorum_of(cluster), final=True)
+    # A fault that was accepted for the promotion remains after it.
+    waiver = codes.LEARNER_NOT_READY if problem.kind == LAGGING else codes.LEARNER_NOT_LIVE
+    code = waiver if waiver in accept else codes.MEMBER_UNHEALTHY
+    return Refusal(code, message, unhealthy_remedy(cluster, target), before=quorum_of(cluster), passing=True)
 
 
 def snapshot_received(cluster: Cluster, target: Member) -> Refusal | None:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Suggests members for a name, ID or URL that matches none. Used only in messages, never to select a member.
+"""Finds the members that a name, ID or URL may mean without matching exactly. They are never selected by it.
 
 Edit distance is unsuitable: after etcd3 is removed, etcd1 and etcd2 are each one character away.
 """
@@ -9,7 +9,12 @@ Edit distance is unsuitable: after etcd3 is removed, etcd1 and etcd2 are each on
 from __future__ import annotations
 
 import re
+import typing as t
 
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
+from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
 from ..state.peer_urls import addresses
 from .identity import Identity, InvalidMemberIDError, parse_member_id
@@ -18,14 +23,64 @@ from .identity import Identity, InvalidMemberIDError, parse_member_id
 _MIN_ID_PREFIX = 6
 # Programs print a 64-bit float with at least so many significant digits.
 _MIN_FLOAT_DIGITS = 15
+# k3s and RKE2 append this to the host's name.
+_RANDOM_SUFFIX = re.compile(r"-[0-9a-f]{8}$")
+
+# The names and addresses of each member's host.
+Hosts = t.Mapping[Member, t.AbstractSet[str]]
+
+
+def advertised_hosts(members: t.Iterable[Member]) -> dict[Member, set[str]]:
+    """Returns the hosts in the peer and client URLs of each member."""
+    return {member: _hosts_in((*member.peer_urls, *member.client_urls)) for member in members}
+
+
+def _hosts_in(urls: tuple[str, ...]) -> set[str]:
+    return {address.rpartition(":")[0] for address in addresses(urls)}
+
+
+def likely_members(hosts: Hosts, identity: Identity) -> list[Member]:
+    """Returns the members that the identity was probably meant to select."""
+    return [member for member in hosts if _is_likely(member, hosts[member], identity)]
+
+
+def members_at_other_port(hosts: Hosts, identity: Identity) -> list[Member]:
+    """Returns the member that is alone on the host of the identity's peer URLs, if any.
+
+    The port may be all that tells two members apart, so this applies only without a name, and if other hosts are in use.
+    """
+    wanted = _hosts_in(identity.peer_urls)
+    on_host = [member for member in hosts if any(_is_among(host, {member.name, *hosts[member]}) for host in wanted)]
+    if identity.name or len(on_host) != 1 or len(hosts) == 1:
+        return []
+    return on_host
+
+
+def name_has_one_meaning(hosts: Hosts, named: Member) -> Refusal | None:
+    """Refuses a member's name that is also the ID of another member, or the name of a host that only others use."""
+    for member in hosts:
+        is_host = _is_among(named.name, hosts[member] - hosts[named])
+        if is_host or (member != named and member.member_id in _possible_ids(named.name)):
+            return Refusal(
+                codes.AMBIGUOUS_NAME,
+                f"{named.name} is the name of the member {hex_id(named.member_id)} ({', '.join(named.peer_urls)}), "
+                f"but also the {'host' if is_host else 'ID'} of {_describe(member)}",
+                advise(
+                    "If you mean {}, select it by its own name or ID. If you mean the member named {}, use {}.",
+                    member.label,
+                    named.name,
+                    terms.accept(codes.AMBIGUOUS_NAME),
+                ),
+            )
+    return None
 
 
 def suggestion(cluster: Cluster, identity: Identity) -> str:
     """Returns a "Did you mean" question with a trailing space, or an empty string if no member is likely."""
-    candidates = [_describe(member) for member in cluster.members if _is_likely(member, identity)]
+    candidates = likely_members(advertised_hosts(cluster.members), identity)
     if not candidates:
         return ""
-    return f"Did you mean {' or '.join(candidates)}? "
+    return f"Did you mean {' or '.join(map(_describe, candidates))}? "
 
 
 def unnamed_candidates(cluster: Cluster, identity: Identity) -> list[Member]:
@@ -55,30 +110,34 @@ def is_rounded_id(member: Member, numbers: tuple[int, ...]) -> bool:
     return any(number in printed or number in parsed for number in numbers)
 
 
-def _is_likely(member: Member, identity: Identity) -> bool:
+def _is_likely(member: Member, hosts: t.AbstractSet[str], identity: Identity) -> bool:
     """Returns whether the identity was probably meant to select this member."""
     # The name may be a list, or a name=URL entry of an initial cluster.
     words = [*re.findall(r"[^\s,='\"]+", identity.name.lower()), *identity.peer_urls]
     return (
         _same_name(identity.name, member.name)
-        or any(_refers_to(member, word) for word in words)
+        or any(_refers_to(member, hosts, word) for word in words)
         or _has_id(member, identity.member_ids)
         # A name such as db1 is also a valid hexadecimal ID.
         or any(number in identity.member_ids for number in _possible_ids(member.name))
     )
 
 
-def _refers_to(member: Member, word: str) -> bool:
+def _refers_to(member: Member, hosts: t.AbstractSet[str], word: str) -> bool:
     """Returns whether the word is a form of the member's name, address, host or ID."""
     member_addresses = addresses((*member.peer_urls, *member.client_urls))
     url = word if "://" in word else f"http://{word}"
     (address,) = addresses((url,))
-    hosts = [member_address.rpartition(":")[0] for member_address in member_addresses]
     return (
         address in member_addresses
-        or any(_same_name(address, name) for name in (member.name, *hosts))
+        or _is_among(address, {member.name, _RANDOM_SUFFIX.sub("", member.name), *hosts})
         or _has_id(member, _possible_ids(word))
     )
+
+
+def _is_among(name: str, candidates: t.Iterable[str]) -> bool:
+    """Returns whether the name is a spelling of one of the candidates."""
+    return any(_same_name(name, candidate) for candidate in candidates)
 
 
 def _same_name(first: str, second: str) -> bool:

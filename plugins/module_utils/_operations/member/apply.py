@@ -149,7 +149,7 @@ class _Loop:
             return
         target = target_of(cluster, self._goal)
         if target is not None:
-            self._goal = replace(self._goal, identity=Identity(member_ids=(target.member_id,)))
+            self._goal = replace(self._goal, identity=Identity(member_ids=(target.member_id,)), was_found=True)
 
     def _quorum_loss_accepted(self) -> bool:
         """Returns whether the plan is complete and the user accepted losing quorum until the new member starts."""
@@ -239,8 +239,6 @@ class _Loop:
         self._progress.done.append(step)
         if step.action == steps.REMOVE:
             self._pool.forget(step.member_id)
-            # After the removal, the name alone could match another member.
-            self._goal = replace(self._goal, identity=Identity(member_ids=(step.member_id,)))
 
     def _wait_out(self, refusal: Refusal, cluster: Cluster, limit: float | None = None) -> None:
         """Waits before the next observation. Raises Refused if the refusal is final or has lasted too long."""

@@ -84,7 +84,7 @@ def restart(
     outcome = planned._replace(done=(*precheck.done, step))
     if awaits_return:
         state = STARTED if member.is_learner else RUNNING
-        outcome = _wait_for_rejoin(pool, Goal(state, goal.identity), outcome, timeouts, clock)
+        outcome = _wait_for_rejoin(pool, Goal(state, goal.identity, accept=goal.accept), outcome, timeouts, clock)
     return RestartResult(outcome, seconds)
 
 

@@ -109,19 +109,16 @@ def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool =
         if not problem and as_voters and member.is_learner:
             problem = "is a learner"
         if problem:
-            return Refusal(
-                codes.CLUSTER_UNSETTLED,
-                f"{member.label} {problem}",
-                snapshot_remedy(cluster, [member])
-                or endpoints_remedy(cluster, [member])
-                or _unhealthy_remedy(cluster, member),
-                before=quorum_of(cluster),
-            )
+            next_step = unhealthy_remedy(cluster, member)
+            return Refusal(codes.CLUSTER_UNSETTLED, f"{member.label} {problem}", next_step, before=quorum_of(cluster))
     return None
 
 
-def _unhealthy_remedy(cluster: Cluster, member: Member) -> Text:
+def unhealthy_remedy(cluster: Cluster, member: Member) -> Text:
     """Returns the next step for a member that has not become healthy."""
+    remedy = snapshot_remedy(cluster, [member]) or endpoints_remedy(cluster, [member])
+    if remedy:
+        return remedy
     check = "Check its log and the network between the peer URLs."
     if not member.is_started or cluster.is_running(member.member_id):
         return check

@@ -78,12 +78,12 @@ def hosts_in_group(run: Run) -> list[str]:
     remaining = [member for member in members if member["id"] != removed["id"]]
     hosts = []
     for host in run.options_of:
-        if _is_host_of(run, host, removed) and not any(_is_host_of(run, host, member) for member in remaining):
+        if is_host_of(run, host, removed) and not any(is_host_of(run, host, member) for member in remaining):
             hosts.append(host)
     return hosts
 
 
-def _is_host_of(run: Run, host: str, member: MemberIdentity) -> bool:
+def is_host_of(run: Run, host: str, member: MemberIdentity) -> bool:
     """Returns whether a host has this member: by the ID in its data if known, or else by its name or peer URLs."""
     if host in run.reachable:
         stored_id = run.reachable[host]["host"]["data_dir"]["member_id"]

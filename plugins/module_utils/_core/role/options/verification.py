@@ -12,6 +12,7 @@ from ...options.controller import Controller, absent_host_refusals
 from ...options.parser import Parsed
 from ...records.options import Options
 from ...refusals.refusal import Refusal, combine_refusals, invalid_variables
+from ..clients.prefixes import check_prefixes
 from ..existing.ownership import check_ownership
 from ..existing.takeover import replaces_unit, takeover_notes
 from ..install.addresses import address_warnings
@@ -66,6 +67,10 @@ def verify_options(inputs: Inputs, render_unit: t.Callable[[], str]) -> Verified
         return ownership
     if invalid:
         return combine_refusals(invalid)
+
+    unenforced = check_prefixes(options, has_password) if options["desired"]["manages_authentication"] else None
+    if unenforced:
+        return unenforced
 
     problems: list[str] = []
     can_render = scope.needs_all_hosts

@@ -13,6 +13,7 @@ from ...refusals import terms
 from ...refusals.advice import Text, advise, in_order
 from ...service.jobs import BACKUP, KINDS
 from ...state.finding import Finding
+from ..clients.prefixes import check_prefixes
 from ..clients.root_password import login_step
 from ..identity.identity import lacks_variables
 from ..install.installation import version_difference
@@ -207,6 +208,9 @@ def _authentication_findings(run: Run) -> t.Iterator[Finding]:
         message = "etcd_cluster_root_password is set, but authentication is disabled, so every client has full access."
         step = _ENABLE_ELSEWHERE if _is_foreign(run) else repair_step(run)
         yield Finding("authentication_disabled", message, step)
+    unenforced = check_prefixes(run.options, bool(run.root_password))
+    if unenforced and not _is_foreign(run):
+        yield Finding("authentication_disabled", f"{unenforced.message}.", unenforced.next_step)
 
 
 def _access_findings(run: Run) -> t.Iterator[Finding]:

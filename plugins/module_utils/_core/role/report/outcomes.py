@@ -236,11 +236,6 @@ def _removal_notes(run: Run) -> Notes:
     """Yields the summary's notes on a member's removal, and on what the user must still clean up."""
     name = run.options["member"]
     is_removed = run.removal["changed"]
-    member_name = run.of(name).member_name if name in run.options_of else name
-    if member_name != name and not is_removed:
-        yield _next_step(
-            f"Nothing was removed: {name} is an inventory hostname. Did you mean the member {member_name}?"
-        )
     if is_removed and not run.check_mode:
         yield _change(f"Removed {name}.")
         yield _new_endpoints_note(run)

@@ -24,6 +24,7 @@ from ..tls.signing import check_signing, keyless_state, lacks_keys, unusable_ca_
 from . import limit
 from .group import first_host, query_host
 from .host_prerequisites import check_client_certificate, host_preflight
+from .names import check_names
 from .play import no_group_host
 from .state import Run, find_named, label
 
@@ -189,6 +190,10 @@ def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
     actions = {move["action"] for move in plan["plan"]}
     if plan["bootstrap"] and codes.UNCLAIMED_DATA not in run.options["accept"]:
         yield from _check_unclaimed_data(run)
+    if operation.replaces_member:
+        yield from check_names(run, [run.options["member"]], plan["members"])
+    elif operation.selects_members:
+        yield from check_names(run, run.options["members"], plan["members"])
     yield from check_disks(run)
     yield from check_neighbors(run)
     yield from check_client_urls_stay_open(run)
@@ -325,7 +330,7 @@ def check_member_removed(run: Run, members: t.Sequence[MemberData]) -> t.Iterato
         if host and (member["id"] == host["data_dir"]["member_id"] or member["peer_urls"] == host["peer_urls"]):
             yield Refusal(
                 codes.AMBIGUOUS_IDENTITY,
-                f"the cluster has no member {name}, but the host of that name belongs to the member "
+                f"the host with the member name {name} belongs to the member "
                 f"{member['name'] or 'without a name'} ({member['id']}). Nothing was stopped",
                 advise(
                     "Correct etcd_cluster_member_name, or remove the member by its ID ({}).",

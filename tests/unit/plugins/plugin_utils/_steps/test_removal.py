@@ -41,6 +41,16 @@ def test_a_member_is_removed_by_name_or_id(name, option):
     assert (step.outcome, step.args("etcd_member absent")[option]) == ("ok", name)
 
 
+@pytest.mark.parametrize(
+    ("name", "third", "outcome"),
+    [("h3", "n3", "member_may_remain"), ("h2", "h2", "ambiguous_name"), ("n3", "other", "ambiguous_identity")],
+)
+def test_a_doubtful_name_is_refused_before_anything_is_stopped(name, third, outcome):
+    run = removing(name)
+    run.shared["status"]["members"][2]["name"] = third
+    assert play("removal.check", run.context()).outcome == outcome
+
+
 def test_a_host_whose_member_remains_under_another_name_is_not_stopped():
     step = play("removal.remove", removing().context(), etcd_member={"members": [member(3, name="other")]})
     assert step.outcome == "ambiguous_identity"

@@ -13,6 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity 
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 
+from tests.support.next_steps import module_step
 from tests.unit.plugins.module_utils._core.clusters import (
     absent,
     cluster,
@@ -102,13 +103,13 @@ def test_several_peer_urls_are_a_set():
     assert lookup(observed, peer_urls=[url(22), url(2)]) == "m2"
 
 
-@pytest.mark.parametrize("state", [absent, promoted])
+@pytest.mark.parametrize(("state", "code"), [(absent, "member_may_remain"), (promoted, "member_not_found")])
 @pytest.mark.parametrize("urls", [[url(1)], [url(1), url(11), url(111)], ["https://10.0.0.1:2380"], [url(9), url(11)]])
-def test_partial_peer_url_match_is_ambiguous(urls, state):
+def test_partial_peer_url_match_is_refused(urls, state, code):
     """Reporting the member as absent would be misleading while one has that address."""
     observed = cluster(healthy("m1", [url(1), url(11)]), healthy("m2"))
-    assert verdict(observed, state(peer_urls=urls)) == "ambiguous_identity"
-    assert "m1" in refusal(observed, state(peer_urls=urls)).message
+    assert verdict(observed, state(peer_urls=urls)) == code
+    assert "m1" in module_step(refusal(observed, state(peer_urls=urls)))
 
 
 def test_new_member_cannot_share_a_peer_address():
@@ -118,7 +119,7 @@ def test_new_member_cannot_share_a_peer_address():
 
 
 def test_peer_urls_of_two_members_are_refused():
-    assert verdict(THREE, absent(peer_urls=[url(1), url(2)])) == "ambiguous_identity"
+    assert verdict(THREE, absent(peer_urls=[url(1), url(2)])) == "member_may_remain"
     assert verdict(THREE, present("m4", [url(1), url(2)])) == "peer_url_in_use"
 
 
@@ -132,8 +133,8 @@ def test_unstarted_member_is_found_by_peer_urls():
 def test_unstarted_member_is_not_found_by_name():
     waiting = cluster(healthy("m1"), healthy("m2"), unstarted(3))
     assert lookup(waiting, name="m3") is None
-    assert verdict(waiting, absent("m3")) == "nothing to do"
-    assert "10.0.0.3" in " ".join(warnings(waiting, absent("m3")))
+    assert verdict(waiting, absent("m3")) == "member_may_remain"
+    assert "10.0.0.3" in refusal(waiting, absent("m3")).message
 
 
 def test_empty_name_matches_no_member():

@@ -18,6 +18,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice 
     wording,
 )
 
+from tests.support.next_steps import module_step
+
 from ..clusters import (
     absent,
     alarmed,
@@ -74,14 +76,13 @@ def previewed(*selection):
 )
 def test_removal_without_a_match_names_the_member_that_is_down(goal, down):
     observed = cluster(*voters(3), down)
-    assert verdict(observed, goal) == "nothing to do"
-    (warning,) = warnings(observed, goal)
-    assert down.record.label in warning
-    assert removal_of(down) in warning
+    found = refusal(observed, goal)
+    assert (found.code, down.record.label in found.message) == ("member_may_remain", True)
+    assert removal_of(down) in module_step(found)
 
 
 def test_removal_without_a_match_names_every_member_that_is_down():
-    assert len(warnings(cluster(*voters(5, 2)), absent("server-2"))) == 2
+    assert module_step(refusal(cluster(*voters(5, 2)), absent("server-2"))).count("member_id") == 2
 
 
 @pytest.mark.parametrize("running", [healthy("m5"), learner("m5"), lagging("m5"), alarmed("m5")])

@@ -93,7 +93,7 @@ def test_unhealthy_learner_is_not_live_regardless_of_lag(trouble, alarm):
 
 def test_promoting_a_voter_or_an_unknown_member():
     assert verdict(cluster(*voters(3)), promoted("m2")) == "nothing to do"
-    assert verdict(cluster(*voters(3, 1)), promoted("m3")) == "nothing to do"
+    assert verdict(cluster(*voters(3, 1)), promoted("m3")) == "member_unhealthy"
     found = refusal(cluster(*voters(3)), promoted("m9"))
     assert found.code == "member_not_found"
     assert "m1" in module_step(found)

@@ -78,8 +78,30 @@ def test_next_step_omits_the_removal_target():
     assert "m2" not in module_step(found)
 
 
-@pytest.mark.parametrize("goal", [present("m3", [url(3)]), promoted("m3")])
-def test_unresponsive_voter_warns_about_data_loss(goal):
+@pytest.mark.parametrize(
+    ("voter", "policy"), [(dead("m3"), WAIT), (leaderless("m3"), WAIT), (lagging("m3"), WAIT), (alarmed("m3"), FINAL)]
+)
+def test_an_unhealthy_voter_is_not_promoted(voter, policy):
+    found = refusal(cluster(*voters(2), voter), promoted("m3"))
+    assert (found.code, found.retry_policy) == ("member_unhealthy", policy)
+    assert verdict(cluster(*voters(2), voter), promoted("m1")) == "nothing to do"
+
+
+@pytest.mark.parametrize(
+    ("voter", "accepted", "expected"),
+    [
+        (dead("m3"), "learner_not_live", "nothing to do"),
+        (lagging("m3"), "learner_not_ready", "nothing to do"),
+        (dead("m3"), "learner_not_ready", "member_unhealthy"),
+        (alarmed("m3"), "learner_not_live", "member_unhealthy"),
+    ],
+)
+def test_only_the_fault_that_was_accepted_for_a_promotion_may_remain(voter, accepted, expected):
+    assert verdict(cluster(*voters(2), voter), promoted("m3", accept=(accepted,))) == expected
+
+
+def test_unresponsive_voter_warns_about_data_loss():
+    goal = present("m3", [url(3)])
     (warning,) = warnings(cluster(*voters(3, 1)), goal)
     assert warning.startswith("m3 is a voting member and refuses connections. If its data is lost, remove")
     assert warnings(cluster(*voters(3)), goal) == ()

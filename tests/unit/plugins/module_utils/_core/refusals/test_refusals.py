@@ -55,6 +55,8 @@ from tests.unit.plugins.module_utils._core.clusters import (
 PRODUCED = {
     "would_lose_quorum": (cluster(*voters(3, 1)), present("m4", [url(4)])),
     "no_quorum": (cluster(*voters(3, 2)), absent("m3")),
+    "member_may_remain": (cluster(*voters(3)), absent("m3.example.org")),
+    "ambiguous_name": (cluster(*voters(2), healthy("m3", ["http://m1.example.org:2380"])), absent("m1")),
     "last_member": (cluster(healthy("m1")), absent("m1")),
     "below_min_fault_tolerance": (cluster(*voters(3)), absent("m3", min_fault_tolerance=1)),
     "remove_unhealthy_first": (cluster(*voters(4, 1), version="3.5.29"), present("m5", [url(5)])),
@@ -108,6 +110,7 @@ FROM_ELSEWHERE = {
     "deletion_in_progress",
     "allocation_conflict",
     "misspelled_variable",
+    "prefixes_not_enforced",
     "other_cluster_backup",
     "managed_elsewhere",
     "not_adoptable",
@@ -216,8 +219,11 @@ def test_quorum_refusal_includes_quorum_before_and_after(code):
 def test_accept_overrides_only_acceptable_codes(code):
     observed, goal = PRODUCED[code]
     everything = replace(goal, accept=frozenset(CODES))
-    if code in ACCEPTABLE:
-        assert verdict(observed, everything).startswith(("add", "update", "promote", "move", "remove"))
+    if code == "ambiguous_name":
+        # The consent only says which member is meant, so it leaves no risk to warn of.
+        assert verdict(observed, everything).endswith("remove m1")
+    elif code in ACCEPTABLE:
+        assert verdict(observed, everything).startswith(("add", "update", "promote", "move", "remove", "nothing"))
         assert any(f"Accepted {code}" in warning for warning in warnings(observed, everything))
     else:
         assert refusal(observed, everything).code == code

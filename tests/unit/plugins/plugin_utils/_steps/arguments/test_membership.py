@@ -43,21 +43,15 @@ def test_member_is_added_with_the_version_of_its_own_host():
     }
 
 
-def test_new_voter_is_awaited_by_its_peer_urls_and_then_by_its_name():
+def test_new_voter_is_awaited_by_its_peer_urls():
     step = record("members.await_voter", at_move(cluster(), "await_voter", host="h2"))
-    assert [call.args["state"] for call in step.calls] == ["promoted", "started"]
+    assert [call.args["state"] for call in step.calls] == ["promoted"]
     assert arguments(step, "etcd_member", "h1") == {
         **connection("h1"),
         "state": "promoted",
         "name": "n3",
         "peer_urls": PEER_URLS,
         "accept": ACCEPT,
-        "wait_timeout": 91,
-    }
-    assert arguments(step, "etcd_gate", "h1") == {
-        **connection("h1"),
-        "state": "started",
-        "name": "n3",
         "wait_timeout": 91,
     }
 
@@ -112,7 +106,13 @@ def test_new_peer_urls_are_committed_once_the_member_runs():
     run = cluster()
     run.plan["restart"] = ["n3"]
     step = record("members.commit_peer_urls", at_move(run, "update_peer_urls", update={}))
-    assert step.args("etcd_gate") == {**connection("h3"), "state": "running", "name": "n3", "wait_timeout": 91}
+    assert step.args("etcd_gate") == {
+        **connection("h3"),
+        "state": "running",
+        "name": "n3",
+        "accept": ["ambiguous_name"],
+        "wait_timeout": 91,
+    }
     assert arguments(step, "member_change", "h3") == change_of("h3", "committed")
 
 

@@ -25,11 +25,18 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
 from tests.unit.plugins.plugin_utils._steps.states import at_move, planned_disposal
 
 START = {**change_of("h2", "started"), "listen_urls": ["https://h2.listen:2380"]}
-RESTART = {**connection("h3"), **WAITING, "name": "n3", "service": "kv-h3", "run_id": RUN_ID}
+RESTART = {
+    **connection("h3"),
+    **WAITING,
+    "accept": [*ACCEPT, "ambiguous_name"],
+    "name": "n3",
+    "service": "kv-h3",
+    "run_id": RUN_ID,
+}
 
 
 def gate(host, state, **more):
-    return {**connection(host), "state": state, "wait_timeout": 91, **more}
+    return {**connection(host), "state": state, "accept": ["ambiguous_name"], "wait_timeout": 91, **more}
 
 
 def first_start_settings(files, host):
@@ -155,7 +162,7 @@ def rebooting():
 
 def test_reboot_asks_the_gate_and_records_the_dependents():
     step = record("reboot.before", rebooting())
-    assert arguments(step, "etcd_gate", "h3") == gate("h3", "stoppable", name="n3", accept=ACCEPT)
+    assert arguments(step, "etcd_gate", "h3") == gate("h3", "stoppable", name="n3", accept=[*ACCEPT, "ambiguous_name"])
     assert step.args("member_service") == service_of("h3", "dependents_recorded")
 
 

@@ -79,7 +79,7 @@ ROWS = {
     "accept": (
         "version_bug",
         to.PLAN.gets("accept", ["version_bug"]),
-        to.RESTART.gets("accept", ["version_bug"]),
+        to.RESTART.gets("accept", ["version_bug", "ambiguous_name"]),
         to.RECOVERY_PLAN.gets("accept", ["version_bug"]),
         to.MAINTAIN_JOB.gets("accept", ["version_bug"]),
     ),

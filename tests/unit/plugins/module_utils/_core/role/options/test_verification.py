@@ -19,9 +19,9 @@ from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
 UNIT = "[Service]\nEnvironment=QUORUM_ETCD_UNIT=\nExecStart=/usr/bin/etcd\n"
 
 
-def verified(entry_point, member=None, in_run=HOSTS, is_reachable=True, **variables):
-    """`member` is another tool's instance on the host."""
-    run = Run(entry_point)
+def verified(entry_point, member=None, in_run=HOSTS, is_reachable=True, password="", given=None, **variables):
+    """`member` is another tool's instance on the host. `given` are options as they are after parsing."""
+    run = Run(entry_point, **(given or {}))
     if member and entry_point != "main":
         run.discover(member)
     options = run.of["h1"]["options"]
@@ -32,9 +32,8 @@ def verified(entry_point, member=None, in_run=HOSTS, is_reachable=True, **variab
     found = {"instances": [member] if member else []} if is_reachable else {}
     discovered = Discovered(found, options["instance"], {}, {}, {}, "", entry_points.scope_of(entry_point, {}))
     controller = Controller("h1", {"all": HOSTS, "etcd": HOSTS}, in_run, str, str, list, list, PlayHosts())
-    return verify_options(
-        Inputs(options, parsed, dict.fromkeys(parser.SECRETS, ""), discovered, controller), lambda: UNIT
-    )
+    secrets = {**dict.fromkeys(parser.SECRETS, ""), "etcd_cluster_root_password": password}
+    return verify_options(Inputs(options, parsed, secrets, discovered, controller), lambda: UNIT)
 
 
 @pytest.mark.parametrize(
@@ -68,6 +67,27 @@ def test_the_refusal_names_the_first_cause(entry_point, situation, code):
 def test_templates_are_rendered_only_from_validated_variables(entry_point, situation, can_render, problems):
     result = verified(entry_point, **situation)
     assert (result.can_render, len(result.problems)) == (can_render, problems)
+
+
+RESTRICTED = {"clients": [{"name": "orders", "prefixes": ["/orders/"]}]}
+
+
+@pytest.mark.parametrize("entry_point", ["main", "plan", "replace", "migrate_tls"])
+def test_prefixes_without_a_root_password_are_refused(entry_point):
+    assert verified(entry_point, given=RESTRICTED).code == "prefixes_not_enforced"
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "situation"),
+    [
+        ("main", {"given": RESTRICTED, "password": "secret"}),
+        ("main", {"given": {**RESTRICTED, "accept": ["prefixes_not_enforced"]}}),
+        ("main", {"given": {"clients": [{"name": "orders", "prefixes": []}]}}),
+        *((other, {"given": RESTRICTED}) for other in ("check", "remove", "recover", "rotate_certificates")),
+    ],
+)
+def test_prefixes_stop_no_other_run(entry_point, situation):
+    assert verified(entry_point, **situation).problems == []
 
 
 def test_only_an_adoption_compares_the_units():

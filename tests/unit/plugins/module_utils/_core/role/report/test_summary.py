@@ -163,8 +163,8 @@ def test_a_recovery_that_rebuilds_nothing(action, count):
     assert len(summarized(Run("recover", recover_from="n1").context(recovery={"action": action}))["changes"]) == count
 
 
-@pytest.mark.parametrize(("name", "changed", "named"), [("n2", True, True), ("h2", False, True), ("n4", True, False)])
-def test_remove_names_a_listed_member_or_the_likely_one(name, changed, named):
+@pytest.mark.parametrize(("name", "changed", "named"), [("n2", True, True), ("h2", False, False), ("n4", True, False)])
+def test_remove_names_a_member_whose_host_is_still_listed(name, changed, named):
     steps = str(
         summarized(Run("remove", member=name).context(removal={"members": [], "changed": changed}))["next_steps"]
     )
@@ -218,7 +218,11 @@ def test_an_upgrade_to_another_version_than_that_of_the_inventory(version, count
 
 @pytest.mark.parametrize(
     ("entry_point", "options", "word"),
-    [("main", {"version": "3.7.3"}, "n1 has 3.6.16"), ("remove", {"member": "h2"}, "member n2"), ("restart", {}, "")],
+    [
+        ("main", {"version": "3.7.3"}, "n1 has 3.6.16"),
+        ("remove", {"member": "n2"}, "After a real run"),
+        ("restart", {}, ""),
+    ],
 )
 def test_check_mode_shows_only_next_steps(entry_point, options, word):
     run = Run(entry_point, check_mode=True, **options)
