@@ -20,7 +20,7 @@ options:
         E(ETCDCTL_INSECURE_SKIP_TLS_VERIFY) is V(true). Unix sockets are not supported.
       - If not specified, the comma-separated URLs in the environment variable E(ETCDCTL_ENDPOINTS) are used. Without
         that, the default endpoint uses TLS if C(ETCDCTL_*) variables enable it.
-      - E(ETCDCTL_DISCOVERY_SRV) and E(ETCDCTL_DISCOVERY_SRV_NAME) are not honored. The former causes a warning unless
+      - E(ETCDCTL_DISCOVERY_SRV) and E(ETCDCTL_DISCOVERY_SRV_NAME) are not honored. The former is an error unless
         this option is set.
     type: list
     elements: str

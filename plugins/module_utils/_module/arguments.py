@@ -163,8 +163,11 @@ def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
     if password_file and not options["username"]:
         options.update(root_login(password_file))
     if _uses_etcdctl_variables():
-        from .etcdctl_variables import requires_tls  # pylint: disable=import-outside-toplevel
+        from .etcdctl_variables import endpoint_problem, requires_tls  # pylint: disable=import-outside-toplevel
 
+        problem = endpoint_problem(os.environ, options["endpoints"])
+        if problem:
+            raise InvalidEndpoint(problem)
         if requires_tls(os.environ):
             options["endpoints"] = tuple(url if "://" in url else f"https://{url}" for url in options["endpoints"])
     lost_vote_ids = tuple(int(member_id, 16) for member_id in os.environ.get(LOST_VOTES_VARIABLE, "").split())

@@ -62,26 +62,26 @@ def ignored_variable_warnings(environment: Environment, options: t.Mapping[str, 
 
     The warnings do not contain the variables' values.
     """
-    reasons = dict(_invalid_variables(environment))
+    reasons = {
+        name: "it is not a positive duration, such as 30s"
+        for name in (COMMAND_TIMEOUT, DIAL_TIMEOUT)
+        if environment.get(name) and _parse_duration(environment[name]) is None
+    }
     if environment.get(SKIP_VERIFY) in _TRUE and options["validate_certs"]:
         reasons[SKIP_VERIFY] = "certificates are verified unless validate_certs is false"
-    if environment.get("ETCDCTL_DISCOVERY_SRV") and not _has_explicit_endpoints(
-        environment, options["endpoints"] or ()
-    ):
-        reasons["ETCDCTL_DISCOVERY_SRV"] = "SRV records are not queried. Set endpoints to a member's client URL"
     if environment.get("ETCDCTL_AUTH_JWT_TOKEN"):
         reasons["ETCDCTL_AUTH_JWT_TOKEN"] = "authentication uses username and password, or a client certificate"
     return {name: f"{name} is ignored: {reason}." for name, reason in reasons.items()}
 
 
-def _invalid_variables(environment: Environment) -> t.Iterator[tuple[str, str]]:
-    """Yields the name and the problem of each duration or boolean variable that cannot be parsed."""
-    for name in (COMMAND_TIMEOUT, DIAL_TIMEOUT):
-        if environment.get(name) and _parse_duration(environment[name]) is None:
-            yield name, "it is not a positive duration, such as 30s"
+def endpoint_problem(environment: Environment, endpoints: t.Sequence[str]) -> str:
+    """Returns why a connection could reach another cluster than the variables mean, or lack their TLS; else empty."""
+    if environment.get("ETCDCTL_DISCOVERY_SRV") and not _has_explicit_endpoints(environment, endpoints):
+        return "ETCDCTL_DISCOVERY_SRV is not supported: unset it, or set endpoints to the members' client URLs"
     for name in (INSECURE_TRANSPORT, SKIP_VERIFY):
         if environment.get(name) and environment[name] not in (*_TRUE, *_FALSE):
-            yield name, "it is neither true nor false"
+            return f"{name} is neither true nor false: correct or unset it"
+    return ""
 
 
 def _has_explicit_endpoints(environment: Environment, endpoints: t.Sequence[str]) -> bool:

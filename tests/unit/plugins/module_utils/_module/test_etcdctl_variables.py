@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import InvalidEndpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     CONNECTION,
     connection_of,
@@ -87,12 +88,9 @@ def test_a_null_timeout_is_unset():
         ({"INSECURE_SKIP_TLS_VERIFY": "true"}, {}, ["INSECURE_SKIP_TLS_VERIFY"]),
         ({"INSECURE_SKIP_TLS_VERIFY": "true"}, {"validate_certs": False}, []),
         ({"INSECURE_SKIP_TLS_VERIFY": "false"}, {}, []),
-        ({"DISCOVERY_SRV": "example.org"}, {}, ["DISCOVERY_SRV"]),
-        ({"DISCOVERY_SRV": "example.org", "ENDPOINTS": "a:1,b:2"}, {}, ["DISCOVERY_SRV"]),
-        ({"DISCOVERY_SRV": "example.org"}, {"endpoints": ["a:1"]}, []),
         ({"AUTH_JWT_TOKEN": "secret"}, {}, ["AUTH_JWT_TOKEN"]),
         ({"USER": "root:secret", "PASSWORD": "other"}, {}, []),
-        ({"DIAL_TIMEOUT": "3", "INSECURE_TRANSPORT": "no"}, {}, ["DIAL_TIMEOUT", "INSECURE_TRANSPORT"]),
+        ({"DIAL_TIMEOUT": "3"}, {}, ["DIAL_TIMEOUT"]),
     ],
 )
 def test_ignored_variables_cause_warnings_without_secrets(options_with, variables, given, warned):
@@ -101,6 +99,24 @@ def test_ignored_variables_cause_warnings_without_secrets(options_with, variable
     warnings = environment_warnings(options)
     assert len(warnings) == len(warned)
     assert "secret" not in "".join(warnings)
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [
+        {"DISCOVERY_SRV": "example.org"},
+        {"DISCOVERY_SRV": "example.org", "ENDPOINTS": "a:1,b:2"},
+        {"INSECURE_TRANSPORT": "no"},
+        {"INSECURE_SKIP_TLS_VERIFY": "yes"},
+    ],
+)
+def test_a_variable_that_may_mean_another_cluster_or_tls_is_an_error(options_with, variables):
+    with pytest.raises(InvalidEndpoint, match=f"ETCDCTL_{next(iter(variables))}"):
+        connection_of(options_with(variables))
+
+
+def test_endpoints_replace_the_discovery_of_etcdctl(options_with):
+    assert connection_of(options_with({"DISCOVERY_SRV": "example.org"}, endpoints=["a:1"])).endpoints == ("a:1",)
 
 
 def test_a_task_without_a_connection_gets_no_warning(options_with):
