@@ -199,7 +199,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
             **CONNECTION,
         }
         try:
-            return parse_options(spec, {**config, **self._render_connection(config)}, self.display.warning)
+            return parse_options(spec, {**config, **self._render_connection(config)})
         except InvalidOption as problem:
             raise AnsibleParserError(str(problem)) from None
 
