@@ -182,8 +182,8 @@ PLANNER = (
     ),
     in_decision("a cluster without a quorum is changed", "    if refusal:\n        return refusal\n", ""),
     in_decision(
-        "an unstarted voter counts as promoted",
-        "goal.state == PROMOTED and target.is_voter and target.is_started",
+        "an unhealthy voter counts as promoted",
+        "goal.state == PROMOTED and target.is_voter and is_healthy(cluster, target)",
         "goal.state == PROMOTED and target.is_voter",
     ),
     in_decision(
@@ -239,7 +239,7 @@ APPLY_LOOP = (
         "                self._execute(executor, verdict.steps[0], cluster)\n",
         "                for step in verdict.steps:\n                    self._execute(executor, step, cluster)\n",
     ),
-    in_apply("a removed member is still queried", "            self._pool.forget(step.member_id)\n", ""),
+    in_apply("a removed member is still queried", "self._pool.forget(step.member_id)", "pass"),
     in_retries(
         "a change whose response was lost is not recognized as applied",
         "        if step is None or not is_done(cluster, step):",

@@ -114,12 +114,11 @@ def test_a_voter_is_promoted_already(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, dead=1)
-def test_a_voter_that_is_down_is_promoted_already(cluster: Cluster):
-    (dead,) = (member for member in cluster.members if not member.is_running)
-    with untouched(cluster):
-        run = ensure(cluster, dead, state="promoted")
-    assert run.changed is False
-    assert run["member"]["healthy"] is False
+def test_a_voter_that_is_down_is_promoted_only_once_it_is_back(cluster: Cluster):
+    (dead,) = [member for member in cluster.members if not member.is_running]
+    assert ensure(cluster, dead, state="promoted", wait_timeout=1).refusal == "member_unhealthy"
+    dead.start()
+    assert ensure(cluster, dead, state="promoted").changed is False
 
 
 @pytest.mark.parametrize(

@@ -47,7 +47,7 @@ def likely_members(hosts: Hosts, identity: Identity) -> list[Member]:
 def members_at_other_port(hosts: Hosts, identity: Identity) -> list[Member]:
     """Returns the member that is alone on the host of the identity's peer URLs, if any.
 
-    The port may be all that tells two members apart, so this applies only without a name, and if other hosts are in use.
+    A port may be all that tells two members apart, so this applies only without a name, and if other hosts are in use.
     """
     wanted = _hosts_in(identity.peer_urls)
     on_host = [member for member in hosts if any(_is_among(host, {member.name, *hosts[member]}) for host in wanted)]
@@ -61,10 +61,11 @@ def name_has_one_meaning(hosts: Hosts, named: Member) -> Refusal | None:
     for member in hosts:
         is_host = _is_among(named.name, hosts[member] - hosts[named])
         if is_host or (member != named and member.member_id in _possible_ids(named.name)):
+            meaning = "host" if is_host else "ID"
             return Refusal(
                 codes.AMBIGUOUS_NAME,
                 f"{named.name} is the name of the member {hex_id(named.member_id)} ({', '.join(named.peer_urls)}), "
-                f"but also the {'host' if is_host else 'ID'} of {_describe(member)}",
+                f"but also the {meaning} of {_describe(member)}",
                 advise(
                     "If you mean {}, select it by its own name or ID. If you mean the member named {}, use {}.",
                     member.label,

@@ -24,7 +24,7 @@ def test_prefixes_need_a_root_password_or_consent(tmp_path):
 
         site.play("deploy", *arguments_in(refusal["next_step"]))
         assert site.shell("c1", WRITE_ELSEWHERE) == "written"
-        assert "authentication_disabled" in site.failure("check")["msg"]
+        assert arguments_in(site.failure("check")["msg"]) == arguments_in(refusal["next_step"])
 
         site.variables["root_password"] = "root-secret"
         site.play("deploy", accept=["would_lock_out_clients"])

@@ -190,10 +190,9 @@ def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
     actions = {move["action"] for move in plan["plan"]}
     if plan["bootstrap"] and codes.UNCLAIMED_DATA not in run.options["accept"]:
         yield from _check_unclaimed_data(run)
-    if operation.replaces_member:
-        yield from check_names(run, [run.options["member"]], plan["members"])
-    elif operation.selects_members:
-        yield from check_names(run, run.options["members"], plan["members"])
+    if operation.replaces_member or operation.selects_members:
+        names = run.options["members"] if operation.selects_members else [run.options["member"]]
+        yield from check_names(run, names, plan["members"])
     yield from check_disks(run)
     yield from check_neighbors(run)
     yield from check_client_urls_stay_open(run)

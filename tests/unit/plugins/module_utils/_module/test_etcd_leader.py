@@ -39,10 +39,11 @@ def test_transfer_is_requested_from_the_leader():
 
 
 @pytest.mark.option("member")
-def test_name_takes_precedence_over_an_id():
+def test_a_name_that_is_the_id_of_another_member_is_refused():
     cluster = cluster_of(3)
     cluster.members[3] = replace(cluster.members[3], name="2")
-    assert etcd_leader(cluster, member="2").changed
+    assert etcd_leader(cluster, member="2").refusal == "ambiguous_name"
+    assert etcd_leader(cluster, member="0x3").changed
     assert cluster.leader == 3
 
 

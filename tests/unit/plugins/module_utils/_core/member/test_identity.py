@@ -28,7 +28,6 @@ from tests.unit.plugins.module_utils._core.clusters import (
     unstarted_learner,
     url,
     verdict,
-    warnings,
 )
 
 

@@ -217,6 +217,7 @@ def test_inexact_float_is_not_an_id():
 def test_unstarted_member_is_suggested_by_address():
     observed = cluster(healthy("m1"), unstarted_learner(2))
     assert meant(absent("10.0.0.2"), observed) == [""]
+    assert suggested(module_step(refusal(observed, Goal(PROMOTED, identity("10.0.0.2")))), observed) == [""]
 
 
 @pytest.mark.parametrize("state", [PRESENT, PROMOTED, STOPPABLE, RUNNING, LEADER, FOLLOWER])
