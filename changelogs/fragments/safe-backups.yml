@@ -8,3 +8,4 @@ bugfixes:
   - etcd_snapshot, etcd_backup and the etcd_cluster role - a backup is compared with another member's data, and is taken from the majority if they differ.
   - etcd_cluster role - ``check`` compares the members' keys and values at any size, without pausing writes.
   - etcd_cluster role - clusters that share a backup directory no longer hide each other's failures and newest backup.
+  - etcd_cluster role - ``backup`` fails with ``v2_keys`` if the saved backup lacks v2 keys, unless that code is accepted.

@@ -17,7 +17,7 @@ from .change import data_paths
 
 @writes(BACKUP_HOST)
 def take(step: Step) -> Result:
-    """Stores a backup on the controller, or test-restores an existing one. Warns of v2 keys, which backups omit."""
+    """Stores a backup on the controller, or test-restores an existing one. Reports v2 keys, which backups omit."""
     options = step.run.options
     backup = step.run.desired["backup"]
     if not backup["src"]:
@@ -45,6 +45,7 @@ def take(step: Step) -> Result:
     if not backup["src"] and may_have_v2_keys(step.run.of(step.host).observed["version"]):
         keys = disposal.v2_keys_text(step.run, {step.host: discard.read_stored_data(step, step.host)})
         if keys:
+            step.require(disposal.check_v2_backup(step.run, keys))
             step.warn(f"Backups contain only v3 data. They leave out {keys}.")
     return without_failure(result)
 

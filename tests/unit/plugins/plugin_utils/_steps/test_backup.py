@@ -50,12 +50,21 @@ def test_a_stopped_cluster_is_backed_up_from_the_data_of_the_planned_host(versio
     assert (call.args.get("database_only"), call.args.get("rehearse_with")) == expected
 
 
-@pytest.mark.parametrize("keys", [[], ["/flannel"]])
-def test_v2_keys_that_a_backup_lacks_are_named(keys):
-    run = Run("backup", backup_dir="/b")
+@pytest.mark.parametrize(
+    ("entry_point", "accept", "keys", "outcome", "warnings"),
+    [
+        ("backup", [], [], "ok", 0),
+        ("backup", [], ["/flannel"], "v2_keys", 0),
+        ("backup", ["v2_keys"], ["/flannel"], "ok", 1),
+        ("upgrade", [], ["/flannel"], "ok", 1),
+    ],
+)
+def test_a_backup_that_lacks_v2_keys_fails_unless_it_precedes_a_change(entry_point, accept, keys, outcome, warnings):
+    run = Run(entry_point, backup_dir="/b", accept=accept)
     run.observed()["version"] = "3.5.30"
     step = play("backup.take", run.context(), member_data={"data": {"v2_keys": keys}})
-    assert ["/flannel" in warning for warning in step.warnings] == [True] * len(keys)
+    assert (step.outcome, len(step.all("etcd_backup"))) == (outcome, 1)
+    assert ["/flannel" in warning for warning in step.warnings] == [True] * warnings
 
 
 def test_a_restore_continues_if_its_backup_was_saved_before_the_failure():
