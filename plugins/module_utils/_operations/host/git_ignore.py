@@ -15,7 +15,7 @@ from .file_facts import read_text_if_exists
 
 # The collection's files in each kind of directory, including temporary ones, as patterns of a .gitignore.
 STAGING = (".arriving-*",)
-BACKUPS = ("????-??-??T??-??-??Z*.db*", *STAGING, "/last_run.json*", "/.restored-revision*")
+BACKUPS = ("????-??-??T??-??-??Z*.db*", *STAGING, "/last_run*.json*", "/.restored-revision*")
 CAS = ("/ca.key*", "/ca.crt*", "/peer-ca.key*", "/peer-ca.crt*", "/new-prepared", "/new-trusted", "/new-signing")
 CLIENT = ("/client.key*", "/client.env*", "/etcd3.yml*")
 _NAME = ".gitignore"
