@@ -721,6 +721,10 @@ history:
       description: The revision in the database. V(null) if it cannot be read.
       type: int
       returned: success
+    compacted_revision:
+      description: The revision of its last compaction. V(null) if it cannot be read.
+      type: int
+      returned: success
     lost_votes:
       description: The IDs of the members that the database lists as voting members, but as learners in Raft's
         configuration, unless the Raft snapshot or the WAL shows their promotion. etcd 3.7 does not keep that

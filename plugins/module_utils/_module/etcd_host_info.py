@@ -296,6 +296,7 @@ def _history_data(params: t.Mapping[str, t.Any]) -> Result:
     return {
         **history,
         "revision": database.revision if database else None,
+        "compacted_revision": database.compacted_revision if database else None,
         "lost_votes": list(map(hex_id, votes.lost)),
         "snapshot_voters": snapshot_voters,
     }

@@ -10,6 +10,7 @@ import typing as t
 
 from ...module_utils._core.diagnosis.copies import digests_match
 from ...module_utils._core.diagnosis.observation import Copy
+from ...module_utils._core.records.hosts import Observed
 from .._step import Call, Step
 from .change import data_paths
 
@@ -20,33 +21,35 @@ def _read_member_data(step: Step, host: str, **args: t.Any) -> dict[str, t.Any]:
     return step.call(Call("member_data", {**data_paths(step.run.of(host)), **args}, required=False, host=host))
 
 
-def read_digests(step: Step, hosts: t.Sequence[str], revision: int | None = None) -> dict[str, Copy]:
+def read_digests(step: Step, hosts: t.Mapping[str, Observed], revision: int | None = None) -> dict[str, Copy]:
     """Returns digests of each host's keys at `revision`. A host whose database cannot be read has no digests.
 
     Without `revision`, any two hosts get a digest at the last revision that both have. The hosts take turns, so that
     only one member's disk is busy.
     """
-    copies: dict[str, Copy] = {}
-    previous_compaction = None
+    # The inspection of the hosts saves a call on each, unless etcd has compacted since.
+    request = _request([observed["history"] for observed in hosts.values()], revision)
     for _attempt in range(_ATTEMPTS):
-        databases = [_read_member_data(step, host).get("data", {}) for host in hosts]
-        compacted = max((database.get("compacted_revision") or 0 for database in databases), default=0)
-        # Only a compaction is a reason to try again.
-        if compacted == previous_compaction:
-            break
-        previous_compaction = compacted
-        if revision is None:
-            revisions = sorted({database["revision"] for database in databases if database.get("revision")})
-        else:
-            revisions = [revision]
-        request = {"compacted": compacted, "revisions": revisions}
         copies = {host: _copy_from_result(_read_member_data(step, host, digest=request)) for host in hosts}
         if all(copy.digests or copy.damage for copy in copies.values()):
+            break
+        previous = request
+        request = _request([_read_member_data(step, host).get("data", {}) for host in hosts], revision)
+        if request["compacted"] == previous["compacted"]:
             break
     return copies
 
 
-def compare(step: Step, hosts: t.Sequence[str]) -> dict[str, Copy]:
+def _request(databases: t.Sequence[t.Mapping[str, t.Any]], revision: int | None) -> dict[str, t.Any]:
+    """Returns the option `digest` of member_data that makes the digests of these databases comparable."""
+    revisions = sorted({database["revision"] for database in databases if database.get("revision")})
+    return {
+        "compacted": max((database.get("compacted_revision") or 0 for database in databases), default=0),
+        "revisions": revisions if revision is None else [revision],
+    }
+
+
+def compare(step: Step, hosts: t.Mapping[str, Observed]) -> dict[str, Copy]:
     """Returns digests of each host's keys and, if they differ, whether each database was copied from a leader."""
     copies = read_digests(step, hosts)
     if all(digests_match(first, second) for first, second in itertools.combinations(copies.values(), 2)):

@@ -51,9 +51,9 @@ def _diagnose(step: Step, observed: Observation) -> Diagnosis:
 
     Also compares the members' databases, for `check` or if etcd has reported a difference.
     """
-    member_names = {member.host: member.name for member in hosts_to_compare(observed)}
-    copies_by_host = copies.compare(step, list(member_names))
-    observed = replace(observed, copies={member_names[host]: copy for host, copy in copies_by_host.items()})
+    members = hosts_to_compare(observed)
+    copies_by_host = copies.compare(step, {member.host: member.observed for member in members})
+    observed = replace(observed, copies={member.name: copies_by_host[member.host] for member in members})
     return offers.verified_diagnosis(step.run, observed, _planners(step))
 
 

@@ -38,9 +38,8 @@ def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: s
     replica_hosts = [host for host, fate in result["fates"].items() if fate == disposal.REPLICA]
     for host in replica_hosts:
         remaining = disposal.remaining_hosts(step.run, hosts, t.cast(disposal.LiveCluster, live))
-        own_copy, *remaining_copies = copies.read_digests(
-            step, [host, *remaining], stored_data[host]["revision"] or 0
-        ).values()
+        compared = {name: step.run.of(name).observed for name in (host, *remaining)}
+        own_copy, *remaining_copies = copies.read_digests(step, compared, stored_data[host]["revision"] or 0).values()
         result["fates"][host] = disposal.replica_fate(own_copy, remaining_copies)
     for refusal in disposal.check_v2_key_loss(step.run, result):
         step.changed = False

@@ -176,6 +176,7 @@ class HostHistory(t.TypedDict):
     unit_name: str | None
     set_aside_ids: list[str]
     revision: int | None
+    compacted_revision: int | None
     lost_votes: list[str]
     snapshot_voters: list[str] | None
 

@@ -10,6 +10,7 @@ import errno
 import fcntl
 import os
 import typing as t
+from concurrent.futures import ThreadPoolExecutor
 
 from ..._client.errors import EtcdError
 from ..._client.gateway.http_endpoints import lists_v2_keys
@@ -129,7 +130,7 @@ class _Search:
         while pending and not judge(samples, len(self._cluster.voters)).is_confirmed:
             member = pending.pop(0)
             with self._noting_faults_of(member):
-                _received, snapshot = self._download(member)
+                _received, snapshot = self._download(member, may_be_kept=bool(samples))
                 sample = _sample(member, snapshot, self._target.descriptor, samples)
                 if samples and sample.compacted > samples[0].compacted:
                     if restarts == _MAX_RESTARTS:
@@ -141,14 +142,19 @@ class _Search:
                 samples.append(sample)
         return judge(samples, len(self._cluster.voters))
 
-    def _download(self, member: Member) -> tuple[Download, Snapshot]:
+    def _download(self, member: Member, may_be_kept: bool = True) -> tuple[Download, Snapshot]:
         """Replaces the content of the partial file with a member's snapshot, and verifies it."""
         self._received.clear()
         received = download(self._endpoint(member), self._target, self._cluster.has_quorum)
-        self._received[member] = (
-            received,
-            verify_contents(self._target.path, self._target.descriptor, received.checksum),
-        )
+        with ThreadPoolExecutor(1) as worker:
+            syncing = worker.submit(os.fsync, self._target.descriptor) if may_be_kept else None
+            try:
+                snapshot = verify_contents(self._target.path, self._target.descriptor, received.checksum)
+            finally:
+                # Only the first fsync reports a write error.
+                if syncing:
+                    syncing.result()
+        self._received[member] = received, snapshot
         return self._received[member]
 
     def _endpoint(self, member: Member) -> Endpoint:

@@ -17,6 +17,7 @@ from .raft_files import Unreadable, read_raft
 
 # The term of the Raft snapshot that a restore writes. No leader has it.
 _RESTORED_TERM = 1
+_COMPACTED = "etcd has compacted the database meanwhile"
 
 
 def digest_data(data_dir: str, compacted: int, revisions: t.Sequence[int]) -> Digests:
@@ -27,6 +28,8 @@ def digest_data(data_dir: str, compacted: int, revisions: t.Sequence[int]) -> Di
     before = read_database(data_dir)
     if before and before.revision is None:
         return _damaged("; ".join(before.problems))
+    if before and (before.compacted_revision or 0) > compacted:
+        return _unread(_COMPACTED)
     available = [revision for revision in revisions if before and compacted <= revision <= (before.revision or 0)]
     try:
         with open(database_path(data_dir), "rb") as file:
@@ -39,7 +42,7 @@ def digest_data(data_dir: str, compacted: int, revisions: t.Sequence[int]) -> Di
         return _unread("etcd has committed too often")
     after = read_database(data_dir)
     if after is None or after.compacted_revision is None or after.compacted_revision > compacted:
-        return _unread("etcd has compacted the database meanwhile")
+        return _unread(_COMPACTED)
     if not digests:
         return _unread("the database is behind the last compaction")
     return {"digests": {str(revision): digest for revision, digest in digests.items()}, "damage": "", "problem": ""}

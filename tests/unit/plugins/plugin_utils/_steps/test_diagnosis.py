@@ -77,7 +77,10 @@ def test_all_databases_are_compared_from_the_same_compaction(third, named):
         found = dict(zip(HOSTS, ("wrong", "right", third), strict=True))[call.host]
         return found if found is LOST else {"digests": dict.fromkeys(("90", "91", "92"), found)}
 
-    step = diagnosed("diagnosis.status", Incident().down("h2", HELD), member_data=member_data)
+    incident = Incident().down("h2", HELD)
+    for host in HOSTS:
+        incident.observed(host)["history"].update(revision=89 + int(host[1]), compacted_revision=int(host[1]))
+    step = diagnosed("diagnosis.status", incident, member_data=member_data)
     assert (step.result["findings"][0]["member"] or None) == named
     asked = [call.args["digest"] for call in step.all("member_data digest")]
     assert asked == [{"compacted": 3, "revisions": [90, 91, 92]}] * 3

@@ -238,6 +238,7 @@ def _host(number, entry_point, check_mode, overrides):
             "set_aside_ids": [],
             "revision": 9,
             "lost_votes": [],
+            "compacted_revision": 0,
             "snapshot_voters": [],
         },
         "contents": {},

@@ -142,9 +142,9 @@ def test_wipe_is_planned_with_the_data_of_each_host():
         member_data=lambda call: {"digests": {"1": "same"}} if "digest" in call.args else stored,
     )
     assert arguments(step, "etcd_cluster_info", "h1") == {**connection("h1"), "expires_within_days": 0}
-    digest = {"compacted": 1, "revisions": [1]}
+    digest = {"compacted": 0, "revisions": [1]}
     assert [(call.host, call.args) for call in step.all("member_data")] == [
-        *((host, data_of(host)) for host in ("h3", "h3", "h1", "h2")),
+        ("h3", data_of("h3")),
         *((host, {**data_of(host), "digest": digest}) for host in ("h3", "h1", "h2")),
     ]
 
