@@ -1404,21 +1404,47 @@ releases:
   1.0.0:
     changes:
       breaking_changes:
+      - '**A backup could have a value that had changed on one member''s disk.** Run
+        ``check``, which now compares the data at any size. A backup reads two members,
+        so it takes longer, and ``snapshot.hash`` is ``null``.'
       - '**A key restore could write outdated values.** Without a target, ``restore_keys``
         is now refused with ``later_writes_exist``, also in check mode, if selected
         keys were put after the backup and then deleted. Run the printed command,
         or accept the code.'
+      - '**A removal that matched no member succeeded.** It is now refused if a member
+        is down or resembles the request. To repeat a removal in that state, accept
+        ``member_may_remain``. That code, or ``member_not_found``, also replaces ``ambiguous_identity``
+        for peer URLs that match in part. For a name that is also another member''s
+        host, use the ID or accept ``ambiguous_name``. ``state: promoted`` fails for
+        an unhealthy voting member.'
       - '**A restore gave expired locks and leader keys back to their former holders**,
         so that Patroni could promote a lagging server. ``restore``, ``recover`` and
         ``etcd_snapshot_restore`` now revoke such leases, which deletes their keys.
         A snapshot of unknown age loses all leases, so keep its record or its name.
         With the module, add the snapshot''s age to ``min_lease_ttl``.'
+      - '**A restore of data from before authentication needed no login.** With a
+        root password, ``restore``, ``recover`` and ``etcd_snapshot_restore`` now
+        enable it, which needs bcrypt on the hosts. Create users for clients that
+        have no ``prefixes``, or unset the password.'
       - '**A restore, a recovery or a drill could succeed without writes that another
         reachable file had.** Check the data of earlier runs. Such a run is now refused
         with ``later_writes_exist``, and prints the command for the latest state.
         Where you mean to restore an older backup, as for a copy, accept that code.
         The modules ``etcd_snapshot_restore`` and ``etcd_data_dir_snapshot`` take
         it in their new option ``accept``.'
+      - '**An off-site command could upload plaintext, or delete the off-site backups.**
+        Replace ``{directory}`` with ``{path}``, set ``etcd_cluster_backup_recipients``
+        or a literal ``]``, and run ``deploy``: until then, the timers keep their
+        command. Then delete ``encrypted/`` in each host''s backup directory, and
+        [look for plain copies.'
+      - '**Backups and keys in a git checkout could be committed.** Their directories
+        now get a ``.gitignore``. Run ``git rm --cached`` on files that git already
+        tracks, and change the secrets in any that you have pushed. To keep encrypted
+        CAs in git, use ``git add --force``.'
+      - '**Client prefixes were not enforced without a root password.** Set ``etcd_cluster_root_password``,
+        or accept ``prefixes_not_enforced``.'
+      - A backup without quorum fails, although it is saved. So does ``backup`` if
+        the cluster has v2 keys; accept ``v2_keys``.
       - A directory with files from before and after a restore by an earlier version
         counts as two clusters. Until the older files have expired, name the cluster
         as ``DIRECTORY@CLUSTER``, also in a drill.
@@ -1427,8 +1453,18 @@ releases:
       - A finished ``restore`` that is repeated after the cluster's keys have changed
         is refused with ``already_restored``. Remove it from plays that run regularly,
         or set a new ``etcd_cluster_restore_again`` to restore again.
+      - A restore is refused with ``later_writes_exist`` if it cannot list a backup
+        directory. Make that directory readable.
       - Backups and increments have longer names. Update scripts that expect ``TIME.db``;
         the patterns ``*.db`` and ``*.db.age`` still match, and still sort by time.
+      - Modules refuse a number in place of text, so quote numeric names, keys and
+        passwords. They also refuse an invalid ``ETCDCTL_INSECURE_*`` value, and ``ETCDCTL_DISCOVERY_SRV``
+        without ``endpoints``.
+      - 'The controller deletes no backups by default. For the former retention, set
+        ``etcd_cluster_backup_keep: 7``. With a frequent schedule, a host needs space
+        for up to 7 more, and by default for those of an hour.'
+      - The role refuses text without ``=`` in ``-e``, and an unknown variable that
+        resembles an unset protection. Quote the value, or correct or rename the variable.
       - '``etcd_cluster_restore_until=end`` also applies the last entries that no
         member has recorded as committed. To leave them out, give a Raft index.'
       - '``restore_keys`` fails if no selected key has the source''s value at its
@@ -1436,6 +1472,10 @@ releases:
       bugfixes:
       - etcd_backup - a drill passed although the WAL archive had stopped, if a later
         backup had been uploaded.
+      - etcd_cluster role - ``backup`` fails with ``v2_keys`` if the saved backup
+        lacks v2 keys, unless that code is accepted.
+      - etcd_cluster role - ``check`` compares the members' keys and values at any
+        size, without pausing writes.
       - etcd_cluster role - ``etcd_cluster_restore_until=end`` left out the last acknowledged
         writes unless the WALs of a majority had survived.
       - etcd_cluster role - ``restore_keys`` ended while Kubernetes could still give
@@ -1453,6 +1493,8 @@ releases:
         prints the command that restores the later values. If no WAL reaches back
         to the backup, it searches the later backups, their increments and the cluster's
         history, and is also refused if a later file cannot be read.
+      - etcd_cluster role - ``restore`` and ``recover`` fail if a managed client without
+        ``prefixes`` has no etcd user.
       - etcd_cluster role - ``restore`` and ``recover`` gave expired leases their
         full TTL again, so a restored leader key could make Patroni promote a former
         primary and lose committed rows. They now revoke the leases whose TTL may
@@ -1460,6 +1502,9 @@ releases:
         this deletes.
       - etcd_cluster role - a finished restore that was repeated after the cluster
         had changed succeeded without restoring anything. It is now refused with ``already_restored``.
+      - etcd_cluster role - a misspelled variable for encryption, scheduled or off-site
+        backups, or authentication is refused with ``misspelled_variable``, and so
+        is a value in ``--extra-vars`` that ends at an unquoted space.
       - etcd_cluster role - after ``allocation_conflict``, the command that ``restore_keys``
         prints for the other keys restored StatefulSets and Pods that created an omitted
         PersistentVolumeClaim anew, and empty. It now leaves out such objects, with
@@ -1467,19 +1512,48 @@ releases:
       - etcd_cluster role - backups that two hosts or clusters uploaded to one directory
         in the same second overwrote each other, and a restore could then return the
         data of the other cluster.
+      - etcd_cluster role - clusters that share a backup directory no longer hide
+        each other's failures and newest backup.
+      - etcd_cluster role - creating the CAs no longer replaces an existing ``.gitignore``,
+        or hides other files in their directory from git.
       - etcd_cluster role - in a downloaded directory, the backup of a member without
         quorum could count as a newer cluster. Clusters are now ordered by a record
         that each restore writes, and no longer by clocks and sampled writes.
+      - etcd_cluster role - refuse a client's ``prefixes`` without a root password
+        with ``prefixes_not_enforced``.
       - etcd_cluster role, etcd_backup, etcd_snapshot_restore, etcd_data_dir_snapshot
         - a restore, a recovery or a drill could succeed without writes that another
         backup, increment, database or WAL had. It is now refused with ``later_writes_exist``,
         with the command for the latest state. ``status`` gives the same advice.
+      - etcd_cluster role, etcd_snapshot_restore - a backup directory that cannot
+        be listed causes ``later_writes_exist``. It was treated as empty.
       - etcd_data_dir_snapshot - the snapshot had a higher Raft index than the member's
         last entry, so that a replay on top of it skipped entries.
+      - etcd_member - ``promoted`` succeeds only for a healthy voting member.
+      - etcd_member, etcd_cluster role - refuse a removal or replacement that matches
+        no member with ``member_may_remain`` if a member is down or has a similar
+        name, host, URL or ID.
+      - etcd_member, etcd_leader, etcd_gate, etcd_restart, etcd_defrag, etcd_cluster
+        role - refuse a name that can mean two members, with ``ambiguous_name`` or
+        ``ambiguous_identity``.
+      - etcd_snapshot, etcd_backup and the etcd_cluster role - a backup is compared
+        with another member's data, and is taken from the majority if they differ.
+      - modules - fail instead of warning for ``ETCDCTL_DISCOVERY_SRV`` without ``endpoints``,
+        and for an invalid boolean in an ``ETCDCTL_*`` variable.
+      - modules - refuse a name, key, path or password that YAML has read as a number,
+        because ``0123`` would become ``83``.
       minor_changes:
       - etcd_backup, etcd_cluster role - the name of a new backup also has its cluster,
         member and log position, and that of an increment its cluster and a digest.
         Files with the earlier names still restore.
+      - etcd_cluster role - a host also keeps one backup for each of the last days,
+        and by default all of the last hour.
+      - etcd_cluster role - the controller deletes backups only if ``etcd_cluster_backup_keep``
+        or ``etcd_cluster_backup_keep_days`` is set.
+      - etcd_snapshot, etcd_backup - ``snapshot.hash`` is ``null`` for a new snapshot,
+        because etcd's hash pauses writes.
+      - etcd_snapshot, etcd_backup and the etcd_cluster role - a backup without quorum
+        is saved as stale, deletes or replaces no other, and fails the task.
       - etcd_snapshot, etcd_backup, etcd_data_dir_snapshot - add the return value
         ``snapshot.is_stale``.
       - etcd_snapshot_restore - add the options ``min_lease_ttl`` and ``origin``,
@@ -1489,12 +1563,31 @@ releases:
         reachable file shows, unless you confirm the loss. Backups record their cluster
         and its origin, and a restore revokes expired leases. Before you upgrade,
         read ``docs/reference/upgrade-notes.md``.
+      security_fixes:
+      - etcd_backup - a template that yields an empty list no longer turns encryption
+        off.
+      - etcd_backup, etcd_cluster role - an off-site command must have ``{path}``.
+        ``{directory}`` is refused, because a copy of the directory could upload plain
+        backups or delete the off-site ones.
+      - etcd_backup, etcd_cluster role - an off-site command needs recipients, or
+        a literal ``[]`` to upload plaintext.
+      - etcd_backup, etcd_cluster role - git ignores the directories with backups,
+        CAs and client keys, also those that already exist, and the output of a drill.
+      - etcd_cluster role - the error for an invalid off-site command no longer shows
+        its arguments.
+      - etcd_cluster role, etcd_snapshot_restore - with a root password, data without
+        authentication is restored or recovered with authentication enabled. The new
+        cluster accepted clients without a login.
     fragments:
     - 1.0.0.yml
     - backup-names.yml
     - key-restore-later-puts.yml
     - key-restore-omitted-claims.yml
     - later-writes.yml
+    - member-names.yml
+    - restore-authentication.yml
     - restored-keys-stay.yml
     - restored-leases.yml
+    - safe-backups.yml
+    - secrets-by-choice.yml
     release_date: '2027-01-05'

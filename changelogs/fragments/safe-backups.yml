@@ -1,5 +1,5 @@
 ---
-breaking_changes:
+minor_changes:
   - etcd_cluster role - the controller deletes backups only if ``etcd_cluster_backup_keep`` or ``etcd_cluster_backup_keep_days`` is set.
   - etcd_cluster role - a host also keeps one backup for each of the last days, and by default all of the last hour.
   - etcd_snapshot, etcd_backup and the etcd_cluster role - a backup without quorum is saved as stale, deletes or replaces no other, and fails the task.

@@ -30,7 +30,7 @@
 
     - name: Remove a member that has already left, whose name differs only in its number
       quorum.etcd.etcd_member:
-        name: "{{ inventory_hostname | replace('etcd3', 'etcd10') }}"
+        name: "{{ inventory_hostname }}0"
         state: absent
       register: repeated
       failed_when: repeated is failed or repeated is changed

@@ -72,7 +72,7 @@ def test_a_default_is_the_specified_one_and_has_its_type(name):
         default = NativeEnvironment().from_string(default).render()
     assert option["default"] == default
     assert not option.get("required")
-    assert "{{" in str(default) or isinstance(default, TYPES[option["type"]])
+    assert default is None or "{{" in str(default) or isinstance(default, TYPES[option["type"]])
 
 
 @pytest.mark.parametrize("name", VARIABLES)

@@ -106,9 +106,9 @@ QUORUM = (
     ),
     in_step(
         "reports",
-        "the first query of a check hashes the data",
-        "status = _query_members(step, with_hashes=False)",
-        "status = _query_members(step, with_hashes=True)",
+        "a check has etcd hash the data although that is not safe",
+        "needs_hashes(step.run, t.cast(StatusData, status)):",
+        "needs_hashes:",
     ),
 )
 

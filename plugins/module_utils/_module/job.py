@@ -44,7 +44,7 @@ def read_settings(path: str) -> Settings:
 
 
 def owner_of(settings: Settings) -> Owner:
-    """Returns the owner of a job's status file. Only a backup has one, because the other jobs have their own directory."""
+    """Returns the owner of a job's status file. Only a backup has one: other jobs share no directory."""
     return t.cast(Owner, settings.get("owner", ()))
 
 

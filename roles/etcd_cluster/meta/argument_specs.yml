@@ -610,8 +610,8 @@ argument_specs:
       etcd_cluster_check_hashes:
         description:
           - Whether to compare digests of the members' keys and values. V(false) compares only the revisions.
-          - If the run cannot read a member's database, etcd hashes it, which pauses writes. V(auto) allows that up to 16
-            MiB, and V(true) at any size.
+          - If the run cannot read a member's database, etcd hashes it, which pauses writes. V(auto) allows that up to
+            16 MiB, and V(true) at any size.
         type: raw
         default: auto
         version_added: 0.2.0

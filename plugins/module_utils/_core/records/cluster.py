@@ -24,8 +24,11 @@ class MemberData(MemberIdentity):
 class MemberProgress(MemberData):
     """A member as etcd_cluster_info reports it."""
 
+    reachable: bool
     raft_applied_index: int | None
     revision: int | None
+    db_size: int | None
+    db_size_in_use: int | None
 
 
 class MoveData(t.TypedDict):

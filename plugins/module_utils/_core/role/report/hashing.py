@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
-from ...records.cluster import StatusData
+import typing as t
+
+from ...records.cluster import MemberProgress, StatusData
 from ..run.state import Run
 
 # A member applies no writes while it hashes (etcd server/storage/mvcc/kvstore.go hashByRev). The time depends on the
@@ -20,9 +22,10 @@ def needs_hashes(run: Run, status: StatusData) -> bool:
     # Hashing crashes a member whose database is damaged.
     if wanted is False or not (quorum and status["has_quorum"] and quorum["fault_tolerance"]):
         return False
+    members = t.cast("list[MemberProgress]", status["members"])
     found = {observed["host"]["data_dir"]["member_id"] for observed in run.reachable.values()}
-    if all(member["id"] in found for member in status["members"] if member["reachable"]):
+    if all(member["id"] in found for member in members if member["reachable"]):
         return False
     # Before 3.4, etcd does not report the size in use.
-    size = max(member["db_size_in_use"] or member["db_size"] or 0 for member in status["members"])
+    size = max(member["db_size_in_use"] or member["db_size"] or 0 for member in members)
     return bool(wanted) or size <= MAX_HASHED_BYTES

@@ -147,3 +147,17 @@ def test_unrelated_variables_get_no_warning_but_stray_extra_vars_do():
 
 def test_numbered_restores_are_distinct():
     assert set(converters.equivalent_restore_labels("1")) == {"1"}
+
+
+@pytest.mark.parametrize(
+    ("name", "raw", "value"),
+    [
+        ("check_hashes", "Auto", None),
+        ("check_hashes", "no", False),
+        ("backup_keep", None, None),
+        ("backup_keep", "", None),
+        ("backup_keep", "7", 7),
+    ],
+)
+def test_a_variable_can_leave_the_choice_to_the_role(name, raw, value):
+    assert parser.TYPES[f"etcd_cluster_{name}"](raw) == value
