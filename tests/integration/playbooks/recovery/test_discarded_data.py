@@ -121,7 +121,10 @@ def test_the_revision_rises_if_the_replaced_data_is_gone(site, lost):
     site.on_all(f"systemctl stop etcd && rm -r {DATA}/* {'/var/lib/quorum-etcd' * (lost == 'hosts')}")
     if lost == "controller":
         shutil.rmtree(site.folder / "backups")
-    succeeds(site, "restore", **restoring(site, "monday"))
+    else:
+        (refused,) = site.failures("restore", **restoring(site, "monday"))
+        assert refused["refusal"]["code"] == "later_writes_exist"
+    succeeds(site, "restore", **restoring(site, "monday", accept=["later_writes_exist"]))
     assert compaction_seen_after(site, seen)
 
 
