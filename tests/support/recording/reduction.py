@@ -14,7 +14,7 @@ _PEM = re.compile(r"-----BEGIN ([A-Z ]+)-----.*?-----END \1-----")
 _CONTROLLER_FOLDER = re.compile(r'/[^\s"]*quorum-etcd-recording-\w+')
 # The lease's holder describes the controller.
 _HOLDER = {"host": "controller", "user": "user", "boot_id": "boot", "pid_namespace": "pid:[1]"}
-_NOT_KEPT = ("ansible_facts", "ansible_parsed", "deprecations", "failed", "invocation", "warnings")
+_NOT_KEPT = ("_ansible_parsed", "ansible_facts", "ansible_parsed", "deprecations", "failed", "invocation", "warnings")
 
 
 def reduce_calls(calls):
