@@ -190,7 +190,7 @@ class ActionModule(Action):
 
 def _parse_arguments(task_args: Result) -> Result:
     """Returns the task's arguments, with those that the controller uses in canonical form. Raises InvalidOption."""
-    arguments = parse_options(CONTROLLER_OPTIONS, task_args)
+    arguments = parse_options(CONTROLLER_OPTIONS, task_args, Display().warning)
     if arguments.get("src") and not arguments.get("rehearse_with"):
         raise InvalidOption("src needs rehearse_with for a backup, or replay_with for a directory")
     for name, minimum in (("offsite_timeout", 0), ("max_size", 1)):

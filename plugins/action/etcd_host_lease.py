@@ -37,7 +37,7 @@ class ActionModule(Action):
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         """Updates the host's lease, unless the earlier result in the option `last` shows a recent renewal."""
         try:
-            self._task.args = parse_options(CONTROLLER_OPTIONS, self._task.args)
+            self._task.args = parse_options(CONTROLLER_OPTIONS, self._task.args, Display().warning)
         except InvalidOption as problem:
             return {"failed": True, "msg": str(problem)}
         host = self._target_host(task_vars)

@@ -7,6 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 
 from ..module_utils._module.etcd_certificate_check import CERTIFICATE
 from ..module_utils._module.option_forms import InvalidOption, parse_options
@@ -28,7 +29,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = {**super().run(tmp, task_vars), "changed": False}
         try:
-            self._task.args = parse_options(OPTIONS, self._task.args)
+            self._task.args = parse_options(OPTIONS, self._task.args, Display().warning)
             _valid, arguments = self.validate_argument_spec(argument_spec=OPTIONS)
             check_given(arguments["certificates"], self._loader, self._templar, task_vars or {})
         except InvalidOption as problem:

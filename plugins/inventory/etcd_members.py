@@ -199,7 +199,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
             **CONNECTION,
         }
         try:
-            return parse_options(spec, {**config, **self._render_connection(config)})
+            return parse_options(spec, {**config, **self._render_connection(config)}, self.display.warning)
         except InvalidOption as problem:
             raise AnsibleParserError(str(problem)) from None
 

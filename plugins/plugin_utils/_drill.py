@@ -70,7 +70,7 @@ def _parse(task_args: Result) -> Result:
     given = {name: value for name, value in task_args.items() if name not in CONNECTION and value is not None}
     if given.get("max_age") == "":
         raise InvalidOption("max_age is empty: set a number of seconds, or check the variable that it comes from")
-    validation = ArgumentSpecValidator(_OPTIONS).validate(parse_options(_OPTIONS, given))
+    validation = ArgumentSpecValidator(_OPTIONS).validate(parse_options(_OPTIONS, given, Display().warning))
     if validation.error_messages:
         raise InvalidOption(f"The options are not those of a drill: {'; '.join(validation.error_messages)}")
     options = dict(validation.validated_parameters)

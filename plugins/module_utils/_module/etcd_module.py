@@ -49,7 +49,7 @@ class EtcdModule(AnsibleModule):  # type: ignore[misc]
         from .option_forms import InvalidOption, parse_options  # pylint: disable=import-outside-toplevel
 
         try:
-            self.params = parse_options(spec, self.params)
+            self.params = parse_options(spec, self.params, self.warn)
         except InvalidOption as problem:
             self._problem = str(problem)
             # Keep the values from Ansible, which would print them and whose own conversion raises on some.

@@ -28,7 +28,7 @@ class InvalidOption(Exception):
     """An option value that cannot be converted. The message has its name, the cause and the next step; no secret."""
 
 
-def parse_options(spec: Spec, options: Spec, parent: str = "") -> dict[str, t.Any]:
+def parse_options(spec: Spec, options: Spec, warn: t.Callable[[str], None], parent: str = "") -> dict[str, t.Any]:
     """Returns the options in canonical form, without those that are unset. Unknown options pass through unchanged.
 
     `parent` is the prefix for the names of suboptions in messages. Raises InvalidOption.
@@ -43,7 +43,7 @@ def parse_options(spec: Spec, options: Spec, parent: str = "") -> dict[str, t.An
         if isinstance(value, str) and not option.get("no_log") and context.get("form") != "exact":
             value = value.strip()
         if value not in (None, ""):
-            parsed[key] = _parse_value(name, option, value)
+            parsed[key] = _parse_value(name, option, value, warn)
         elif context.get("keep_empty"):
             parsed[key] = value
         elif option.get("required") or key == "state":
@@ -54,7 +54,7 @@ def parse_options(spec: Spec, options: Spec, parent: str = "") -> dict[str, t.An
     return parsed
 
 
-def _parse_value(name: str, option: Spec, value: t.Any) -> t.Any:
+def _parse_value(name: str, option: Spec, value: t.Any, warn: t.Callable[[str], None]) -> t.Any:
     """Returns one option's value in canonical form, including its elements and suboptions. Raises InvalidOption."""
     form = option.get("context", {}).get("form") or option.get("type", "str")
     if option.get("no_log") and form == "str":
@@ -63,13 +63,15 @@ def _parse_value(name: str, option: Spec, value: t.Any) -> t.Any:
         parsed = _PARSERS[form](value) if form in _PARSERS else value
     except ValueError as problem:
         raise InvalidOption(f"{name} {problem}") from None
-    if form in ("str", "secret", "exact", "path") and isinstance(value, (int, float)):
+    if form in ("secret", "exact") and isinstance(value, (int, float)):
         raise InvalidOption(f"{name} was read as a number, for which YAML drops or reinterprets zeros: quote it")
+    if form in ("str", "path") and isinstance(value, (int, float)):
+        warn(f"{name} was given as a number and is used as text. Quote it: YAML drops or reinterprets zeros.")
     if form == "list":
         element_spec = {**option, "type": option.get("elements", "raw")}
-        return [_parse_value(f"{name}[{index}]", element_spec, entry) for index, entry in enumerate(parsed)]
+        return [_parse_value(f"{name}[{index}]", element_spec, entry, warn) for index, entry in enumerate(parsed)]
     if "options" in option:
-        return parse_options(option["options"], parsed, f"{name}.")
+        return parse_options(option["options"], parsed, warn, f"{name}.")
     for choice in option.get("choices", ()):
         if _normalize_choice(choice) == _normalize_choice(parsed):
             return choice

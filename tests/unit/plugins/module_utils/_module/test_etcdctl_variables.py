@@ -78,7 +78,7 @@ def test_user_is_split_only_without_a_password(options_with, variables, login):
 
 
 def test_a_null_timeout_is_unset():
-    assert parse_options(CONNECTION, {"request_timeout": None, "ca_cert": None}) == {"ca_cert": None}
+    assert parse_options(CONNECTION, {"request_timeout": None, "ca_cert": None}, pytest.fail) == {"ca_cert": None}
 
 
 @pytest.mark.parametrize(

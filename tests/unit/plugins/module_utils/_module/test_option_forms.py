@@ -49,9 +49,11 @@ def load(module, **options):
 
 
 @pytest.fixture(autouse=True)
-def _surroundings(monkeypatch):
+def warn(monkeypatch):
     monkeypatch.chdir("/usr")
     monkeypatch.setenv("HOME", "/home/user")
+    with mock.patch.object(EtcdModule, "warn") as spy:
+        yield spy
 
 
 @pytest.mark.parametrize(
@@ -60,7 +62,7 @@ def _surroundings(monkeypatch):
         ("member", "state", "absent", ["Absent", " ABSENT\n"]),
         ("member", "transport", "auto", ["Auto", "", None]),
         ("member", "learner", False, ["No", " false ", 0]),
-        ("member", "name", "12", [" 12 "]),
+        ("member", "name", "12", [12, " 12 "]),
         ("member", "member_id", "10276657743932975437", [0x8E9E05C52164694D]),
         ("member", "peer_urls", [A, B], [f"{A}, {B},", f"{A}\n{B}\n", str([A, B]), json.dumps([A, B]), [f" {A}", B]]),
         ("member", "endpoints", ["[::1]:2379"], ["[::1]:2379"]),
@@ -73,7 +75,7 @@ def _surroundings(monkeypatch):
         ("downgrade", "release", "3.6", [3.6, "v3.6"]),
         ("cluster_plan", "upgrade_to", "3.6.16", ["v3.6.16"]),
         ("defrag", "min_size", 8 << 30, ["8GiB", " 8 gib", "8589934592", 8589934592.0, "8589934592.0"]),
-        ("defrag", "members", ["1", "2"], ["1, 2", "[1,2]", "1\n2"]),
+        ("defrag", "members", ["1", "2"], ["1, 2", [1, 2], "[1,2]", "1\n2"]),
         ("member", "endpoints", ["[::1]:1", "http://[::2]:2"], ["[::1]:1,http://[::2]:2", "[[::1]:1, http://[::2]:2]"]),
         ("snapshot", "keep", 3, ["3", "3.0", 3.0]),
         ("snapshot", "keep", None, [""]),
@@ -84,7 +86,7 @@ def _surroundings(monkeypatch):
             "cluster_info",
             "desired_members",
             [{"name": "1", "peer_urls": [A]}],
-            [{"name": "1", "peer_urls": A}, f"name=1 peer_urls={A}"],
+            [{"name": 1, "peer_urls": A}, f"name=1 peer_urls={A}"],
         ),
         (
             "snapshot_restore",
@@ -157,14 +159,13 @@ def test_invalid_value_names_the_option_and_masks_the_password(module, option, v
         ({"context": {"form": "release"}}, converters.version, "3.6.16", [" v3.6.16"]),
     ],
 )
-def test_modules_and_the_role_parse_alike(option, convert, expected, forms):
+def test_modules_and_the_role_parse_alike(option, convert, expected, forms, warn):
     for form in forms:
-        assert parse_options({"x": option}, {"x": form})["x"] == convert(form) == expected, form
+        assert parse_options({"x": option}, {"x": form}, warn)["x"] == convert(form) == expected, form
 
 
-@pytest.mark.parametrize(("module", "option"), [("authentication", "root_password"), ("member", "name")])
-def test_a_number_is_refused_as_text_and_not_shown(module, option):
-    result = load(module, **{option: 123456})
+def test_a_numeric_password_is_refused_and_not_shown():
+    result = load("authentication", root_password=123456)
     assert result["failed"]
     assert "123456" not in str(result)
 
@@ -204,12 +205,12 @@ SCALARS += ["/", "/a", "/a/", "/a/.", "/a//b", "/$HOME", "~", "[", "[]", "{", {}
 
 
 @pytest.mark.parametrize("module", MODULES)
-def test_no_value_crashes_the_parser_and_the_fast_path_agrees_with_it(module):
+def test_no_value_crashes_the_parser_and_the_fast_path_agrees_with_it(module, warn):
     spec = spec_of(module)["argument_spec"]
     for name, option in spec.items():
         for value in (*SCALARS, *([one] for one in SCALARS), []):
             try:
-                parsed = parse_options(spec, {name: value})
+                parsed = parse_options(spec, {name: value}, warn)
             except InvalidOption:
                 parsed = None
             assert parsed == {name: value} or not is_canonical(option, value), (name, value)
