@@ -1457,8 +1457,8 @@ releases:
         directory. Make that directory readable.
       - Backups and increments have longer names. Update scripts that expect ``TIME.db``;
         the patterns ``*.db`` and ``*.db.age`` still match, and still sort by time.
-      - Modules refuse a number in place of text, so quote numeric names, keys and
-        passwords. They also refuse an invalid ``ETCDCTL_INSECURE_*`` value, and ``ETCDCTL_DISCOVERY_SRV``
+      - Modules refuse a number as an etcd key or a password, so quote such values.
+        They also refuse an invalid ``ETCDCTL_INSECURE_*`` value, and ``ETCDCTL_DISCOVERY_SRV``
         without ``endpoints``.
       - 'The controller deletes no backups by default. For the former retention, set
         ``etcd_cluster_backup_keep: 7``. With a frequent schedule, a host needs space
@@ -1540,8 +1540,8 @@ releases:
         with another member's data, and is taken from the majority if they differ.
       - modules - fail instead of warning for ``ETCDCTL_DISCOVERY_SRV`` without ``endpoints``,
         and for an invalid boolean in an ``ETCDCTL_*`` variable.
-      - modules - refuse a name, key, path or password that YAML has read as a number,
-        because ``0123`` would become ``83``.
+      - modules - refuse a key or password that YAML has read as a number, because
+        ``0123`` would become ``83``.
       minor_changes:
       - etcd_backup, etcd_cluster role - the name of a new backup also has its cluster,
         member and log position, and that of an increment its cluster and a digest.
@@ -1564,8 +1564,6 @@ releases:
         and its origin, and a restore revokes expired leases. Before you upgrade,
         read ``docs/reference/upgrade-notes.md``.
       security_fixes:
-      - etcd_backup - a template that yields an empty list no longer turns encryption
-        off.
       - etcd_backup, etcd_cluster role - an off-site command must have ``{path}``.
         ``{directory}`` is refused, because a copy of the directory could upload plain
         backups or delete the off-site ones.

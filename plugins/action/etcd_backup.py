@@ -36,10 +36,8 @@ from ..module_utils._operations.host import git_ignore
 from ..module_utils._operations.host.job_status import update_last_run
 from ..plugin_utils import _drill, _plaintext
 from ..plugin_utils._action import Action, Result
-from ..plugin_utils._compat import written_argument
 from ..plugin_utils._progress import progress
 from ..plugin_utils._staging import fetch, upload
-from ..plugin_utils._target import CALLER_CONTEXT
 
 CONTROLLER_OPTIONS = {
     "keep": {"type": "int"},
@@ -101,7 +99,7 @@ class ActionModule(Action):
         recipients = arguments["recipients"]
         if recipients:
             check_recipients(recipients)
-        lacks_recipients = not recipients and not self._requests_plaintext(task_vars)
+        lacks_recipients = not recipients and not converters.is_literal_empty_list(self._task.args.get("recipients"))
         if lacks_recipients and arguments["offsite_command"]:
             raise Refused(plain_upload("offsite_command"))
         with progress(lambda: "Taking the snapshot"):
@@ -128,13 +126,6 @@ class ActionModule(Action):
         _warn(plain_backup_warnings(directory))
         decryption_failure = self._rehearse_decryption(snapshot, host_result, arguments)
         return _finish_backup(snapshot, {**host_result, **decryption_failure}, arguments, self.context)
-
-    def _requests_plaintext(self, task_vars: Result) -> bool:
-        """Returns whether `recipients` is a literal []. A template does not count: it may be a failed lookup."""
-        if CALLER_CONTEXT in task_vars:
-            # The role has checked its own variable.
-            return True
-        return converters.is_literal_empty_list(written_argument(self._task, "recipients"))
 
     def _run_on_host(self, arguments: Result, task_vars: Result, **extra: t.Any) -> Result:
         """Runs the module etcd_backup on the host, and returns its result."""

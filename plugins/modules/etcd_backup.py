@@ -120,8 +120,8 @@ options:
         C(.db.age), and RV(snapshot) has the size and the checksum of that file.
       - Each item is an age or SSH public key, or the content of a recipients file. The task fails unless age can
         encrypt for every key. Post-quantum keys need age 1.3 or newer, and cannot be combined with other keys.
-      - With O(offsite_command), or if the cluster's newest backup in O(dest) is encrypted, only a literal V([]) gives a
-        plain backup. A blank or omitted option is then refused, and so is a template that yields an empty list.
+      - With O(offsite_command), or if the cluster's newest backup in O(dest) is encrypted, only V([]) gives a
+        plain backup. A blank or omitted option is then refused.
       - The plaintext is only in Ansible's local temporary directory. If the encryption fails, no backup is saved.
     type: list
     elements: str

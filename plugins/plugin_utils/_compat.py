@@ -16,7 +16,6 @@ from ansible import context as cli_context
 from ansible.errors import AnsibleActionFail
 from ansible.executor.play_iterator import PlayIterator
 from ansible.executor.task_executor import TaskExecutor
-from ansible.parsing.mod_args import ModuleArgsParser
 from ansible.playbook.block import Block
 from ansible.plugins import loader as plugin_loader
 from ansible.utils.display import Display
@@ -41,21 +40,6 @@ def as_data(value: t.Any) -> t.Any:
 def extra_variables(loader: t.Any) -> list[str]:
     """Returns the names of the run's extra variables."""
     return list(load_extra_vars(loader))
-
-
-def written_argument(task: t.Any, name: str) -> t.Any:
-    """Returns a module option as the task or its `module_defaults` have it, before templating; None if they lack it."""
-    candidates = [ModuleArgsParser(task._ds, task.collections).parse(skip_action_validation=True)[1]]
-    owners = [task]
-    while owners[-1]._parent:
-        owners.append(owners[-1]._parent)
-    for owner in (*owners, play_of(task)):
-        source = getattr(owner, "_ds", None)
-        written = source.get("module_defaults") if isinstance(source, dict) else None
-        all_defaults = written if isinstance(written, list) else [written or {}]
-        for defaults in reversed(all_defaults):
-            candidates += [defaults[key] for key in defaults if key == task.resolved_action or key.startswith("group/")]
-    return next((options[name] for options in candidates if isinstance(options, dict) and name in options), None)
 
 
 def file_content(loader: t.Any, path: str) -> bytes:

@@ -16,14 +16,13 @@ from .driver import ensure, run_main, untouched
 
 
 @pytest.mark.etcd(size=1)
-def test_inexact_removal_warns_and_changes_nothing(cluster):
+def test_inexact_removal_is_refused_and_changes_nothing(cluster):
     member = cluster["etcd1"]
     with untouched(cluster):
         for name in ("ETCD1", member.member_id, f"{member.member_id:x}", member.peer_url):
             for check_mode in (False, True):
                 result = ensure(cluster, name=name, state="Absent", check_mode=check_mode)
-                assert not result.changed
-                assert "etcd1" in result.warnings
+                assert (result.changed, result.refusal) == (False, "member_may_remain")
         assert not ensure(cluster, name="etcd2", state="absent").warnings
 
 

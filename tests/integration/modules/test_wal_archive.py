@@ -211,4 +211,4 @@ def test_root_password_is_predicted_from_the_increments(version, tmp_path):
         host.settings["connection"] = {**cluster.connection, "password": "second"}
         assert predicted() == "current"
         subprocess.run([*login, "root:second", "auth", "disable"], check=True)
-        assert predicted() == "unused"
+        assert predicted() == "disabled"

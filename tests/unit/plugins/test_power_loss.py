@@ -423,7 +423,6 @@ def test_backup_on_the_controller(disk, tmp_path, monkeypatch, recipients):
     (disk.root / "plaintext").mkdir()
     monkeypatch.setattr(_plaintext, "_own", lambda: disk.root / "plaintext")
     monkeypatch.setattr(_plaintext, "remove_leftovers", lambda: None)
-    monkeypatch.setattr(backup_action, "written_argument", lambda task, name: task.args[name])
     monkeypatch.setattr(backup_action, "check_recipients", lambda _recipients: None)
     monkeypatch.setattr(age, "encrypt", lambda source, target, _recipients: shutil.copyfile(source, target))
     options = {"dest": disk.root / "backups/orders", "recipients": recipients}

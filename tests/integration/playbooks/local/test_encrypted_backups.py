@@ -66,13 +66,13 @@ def test_plain_and_encrypted_backups_expire_without_the_key_and_age_alone_decryp
 
 
 @pytest.mark.etcd(size=1)
-def test_only_a_literal_empty_list_uploads_plaintext_and_git_stages_no_backup(etcd_cluster, tmp_path):
+def test_only_an_empty_list_uploads_plaintext_and_git_stages_no_backup(etcd_cluster, tmp_path):
     checkout, bucket, module = make_checkout(tmp_path / "checkout"), tmp_path / "bucket", "quorum.etcd.etcd_backup"
     bucket.mkdir()
     upload = ["cp", "{path}", str(bucket)]
     common = {"endpoints": etcd_cluster.endpoints, "dest": str(checkout / "backups"), "offsite_command": upload}
     plain = {module: {"recipients": []}}
-    template = {"recipients": "{{ keys | default([]) }}"}
+    template = {"recipients": "{{ keys | default('') }}"}
     refused = [
         {module: common},
         {module: {**common, **template}},

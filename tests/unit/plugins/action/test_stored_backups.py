@@ -22,7 +22,6 @@ def back_up(tmp_path, monkeypatch):
     """Backs up a stored snapshot to `local`. The off-site command copies the backup to `remote`."""
     (tmp_path / "local").mkdir()
     (tmp_path / "remote").mkdir()
-    monkeypatch.setattr(etcd_backup, "written_argument", lambda task, name: task.args.get(name))
     monkeypatch.setattr(encrypted, "_encrypt", encrypt)
     monkeypatch.setattr(etcd_backup, "check_recipients", lambda _recipients: None)
     monkeypatch.setattr(

@@ -52,7 +52,6 @@ def streams(monkeypatch, tmp_path):
     (tmp_path / "backups").mkdir()
     monkeypatch.setattr(action._plaintext, "_own", lambda: tmp_path / "plaintext")
     monkeypatch.setattr(action._plaintext, "remove_leftovers", lambda: None)
-    monkeypatch.setattr(action, "written_argument", lambda task, name: task.args.get(name))
     return serve_snapshots(monkeypatch)
 
 
