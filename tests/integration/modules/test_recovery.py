@@ -98,6 +98,8 @@ def test_a_run_that_was_killed_while_it_replaced_the_data_goes_on_from_the_new_o
     with Cluster(3, version=version) as cluster:
         cluster.put("key", "acknowledged")
         survivor, second, third = cluster.members
+        # The two others suffice to acknowledge the write, so wait until the survivor has it.
+        assert survivor.gateway.range("key")[1]
         for member in cluster.members:
             member.kill()
         for member in (second, third):

@@ -146,7 +146,7 @@ def test_backup_to_the_controller_continues_with_a_warning(snapshot, record, cod
     action._execute_module = lambda **_given: {"snapshot": metadata, "rehearsed": False, "damaged_members": []}
     arguments = {"staging": str(snapshot), "dest": str(snapshot.parent), "keep": 1}
     with mock.patch.object(etcd_backup, "Display") as display:
-        result = action._back_up(etcd_backup._parse_arguments(arguments), {etcd_backup.CALLER_CONTEXT: "playbook"})
+        result = action._back_up(etcd_backup._parse_arguments(arguments), {})
     assert set(snapshot.parent.glob("*.db")) - {Path(result["snapshot"]["path"])} == {snapshot}
     assert_reported(*display().warning.call_args.args, code, record)
 
