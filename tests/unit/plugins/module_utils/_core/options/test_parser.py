@@ -161,3 +161,7 @@ def test_numbered_restores_are_distinct():
 )
 def test_a_variable_can_leave_the_choice_to_the_role(name, raw, value):
     assert parser.TYPES[f"etcd_cluster_{name}"](raw) == value
+
+
+def test_a_boolean_or_auto_is_nothing_else():
+    assert list(parse("check_hashes", "maybe").errors) == ["etcd_cluster_check_hashes"]
