@@ -78,7 +78,8 @@ class Page:
         """
         header_size = _LEAF.size
         header = _PAGE.size
-        start = end = header + self.count * header_size
+        start = header + self.count * header_size
+        end = start
         for _flags, offset, size, value_size in _LEAF.iter_unpack(self.content[header:start]):
             if header + offset != end or size != key_size or not value_size:
                 return b""
