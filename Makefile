@@ -74,12 +74,8 @@ properties: environment ## Run only the property-based tests [SEED=7 or SEED=ran
 	@seed=$(subst random,$$RANDOM,$(SEED)); [ -z "$$seed" ] || echo "SEED=$$seed"; \
 	PYTHONHASHSEED=0 $(PYTEST) $(UNIT_TESTS) -q -m hypothesis $${seed:+--hypothesis-seed=$$seed} $(ARGS)
 
-.PHONY: interface
-interface: environment ## Add new public names to the interface snapshot
-	@PYTHONPATH=.cache/collections .venv/bin/python -m tools.interface
-
 .PHONY: generate
-generate: interface ## Update the interface snapshot and the generated parts of the documentation
+generate: environment ## Update the generated parts of the documentation
 	@PYTHONPATH=.cache/collections .venv/bin/python -m tools.docs
 
 .PHONY: images

@@ -19,7 +19,6 @@ from antsibull_changelog.changes import ChangesData, load_changes
 from antsibull_changelog.config import ChangelogConfig, CollectionDetails, PathsConfig
 
 from .docs import upgrade_notes
-from .interface.extract import PRIVATE_PLUGINS
 
 ROOT = Path(__file__).resolve().parents[1]
 FRAGMENTS = Path("changelogs") / "fragments"
@@ -54,7 +53,7 @@ def write_draft(root: Path, version: str) -> None:
     changes = load(root)
     release = changes.releases[version]
     # antsibull-changelog announces every module that has `version_added`, and has no option to leave one out.
-    if modules := [module for module in release.pop("modules", ()) if module["name"] not in PRIVATE_PLUGINS]:
+    if modules := [module for module in release.pop("modules", ()) if not module["description"].startswith("Internal")]:
         release["modules"] = modules
     if noted := upgrade_notes.breaking_changes(root).get(version):
         release["changes"]["breaking_changes"] = noted

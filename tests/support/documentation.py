@@ -26,10 +26,14 @@ from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 
 from tests.support.fast_yaml import load_yaml
-from tools.interface.extract import PRIVATE_PLUGINS
 
 COLLECTION = "quorum.etcd"
 ROOT = Path(__file__).resolve().parents[2]
+# These internal modules have only a short description, and no ansible-test target.
+PRIVATE_PLUGINS = frozenset(
+    {"ca_files", "expired_certificates", "host_cleanup", "role_step", "root_password_reset"}
+    | {"member_backups", "member_data", "member_keys", "member_replay"}
+)
 KEYWORDS = {*Task.fattributes, *Block.fattributes, *Play.fattributes, "local_action", "register"}
 SAMPLES: Mapping[str, Any] = {
     "bool": True,
@@ -71,7 +75,7 @@ class _SpecificationSeen(BaseException):
 
 
 def module_files() -> list[Path]:
-    """Returns the files of the modules that belong to the public interface."""
+    """Returns the files of the modules that have full documentation."""
     return sorted(path for path in (ROOT / "plugins" / "modules").glob("[!_]*.py") if path.stem not in PRIVATE_PLUGINS)
 
 
@@ -84,8 +88,6 @@ def _all_documentation() -> Mapping[str, Any]:
         **os.environ,
         "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".cache" / "collections"),
         "ANSIBLE_HOME": str(ROOT / ".ansible"),
-        # Some of the modules are deprecated.
-        "ANSIBLE_DEPRECATION_WARNINGS": "false",
     }
     # A subprocess is needed because Ansible installs its own import hook.
     process = subprocess.run(command, env=environment, capture_output=True, text=True, check=False, timeout=60)

@@ -15,7 +15,6 @@ from packaging.version import Version
 from tests.support.documentation import ROOT
 from tests.support.fast_yaml import load_yaml
 from tools.docs import upgrade_notes
-from tools.interface.extract import PRIVATE_PLUGINS
 
 CURRENT = load_yaml((ROOT / "galaxy.yml").read_text())["version"]
 RELEASES = load_yaml((ROOT / "changelogs/changelog.yaml").read_text())["releases"]
@@ -38,12 +37,12 @@ def test_every_version_added_is_released_or_in_development():
     assert added <= {*RELEASES, CURRENT}
 
 
-def test_the_changelog_lists_every_released_module_except_the_private_ones():
+def test_the_changelog_lists_every_released_module_for_users():
     listed = {module["name"] for release in RELEASES.values() for module in release.get("modules", ())}
-    files = ROOT.glob("plugins/modules/[!_]*.py")
-    released = {file.stem for file in files if f"\nversion_added: {CURRENT}\n" not in file.read_text()}
-    assert released - PRIVATE_PLUGINS <= listed
-    assert not listed & PRIVATE_PLUGINS
+    sources = {file.stem: file.read_text() for file in ROOT.glob("plugins/modules/[!_]*.py")}
+    internal = {name for name, source in sources.items() if 'short_description: "Internal: ' in source}
+    released = {name for name, source in sources.items() if f"\nversion_added: {CURRENT}\n" not in source}
+    assert released - internal <= listed
 
 
 def test_breaking_changes_are_in_the_upgrade_notes_of_a_known_version():

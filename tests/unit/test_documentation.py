@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal
 
 from tests.support.documentation import (
+    PRIVATE_PLUGINS,
     action_of,
     argument_spec,
     contradictions,
@@ -26,7 +27,6 @@ from tests.support.documentation import (
     read,
 )
 from tests.support.fast_yaml import load_yaml
-from tools.interface.extract import PRIVATE_PLUGINS
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = [path.stem for path in module_files()]
@@ -76,6 +76,27 @@ def test_a_module_is_marked_internal_unless_it_is_listed_for_users(documented):
 @pytest.mark.parametrize("name", sorted(PRIVATE_PLUGINS))
 def test_a_private_module_is_marked_internal(name):
     assert '\nshort_description: "Internal: ' in (ROOT / f"plugins/modules/{name}.py").read_text()
+
+
+def comparable(options):
+    """Returns the properties of options that the documentation and an argument specification both have."""
+    return {
+        name: {
+            "type": option.get("type", "str"),
+            "elements": option.get("elements"),
+            "default": option.get("default"),
+            "required": option.get("required", False),
+            "aliases": sorted(option.get("aliases", ())),
+            "choices": sorted(option.get("choices", ())),
+            "options": comparable(option.get("suboptions") or option.get("options") or {}),
+        }
+        for name, option in options.items()
+    }
+
+
+def test_the_documented_options_are_those_of_the_code(documented):
+    in_code = argument_spec(documented.name)["argument_spec"]
+    assert comparable(documented.documentation.get("options", {})) == comparable(in_code)
 
 
 def test_every_module_has_version_added(documented):

@@ -1,4 +1,0 @@
-# Copyright (c) 2026, the quorum.etcd founders
-# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-# SPDX-License-Identifier: GPL-3.0-or-later
-"""The public interface of the project, and the snapshot that keeps it backward compatible."""
