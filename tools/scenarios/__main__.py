@@ -17,7 +17,7 @@ from etcd_testbed.docker import backend_class
 from tests.support.sampling import FULL
 
 from .. import ansible_startup
-from .catalogue import ON_REQUEST, ROOT, Scenario, chains_of, load, resolve, sampled
+from .catalogue import ON_REQUEST, ROOT, Scenario, chains_of, load, sampled
 from .report import Report
 from .side_by_side import run_in_parallel
 
@@ -30,7 +30,7 @@ SAMPLE = "--sample"
 
 
 def main(arguments: Sequence[str]) -> int:
-    wanted = resolve(name for name in arguments if name not in (IF_AVAILABLE, SAMPLE))
+    wanted = [name for name in arguments if name not in (IF_AVAILABLE, SAMPLE)]
     known = load()
     names = [scenario.name for scenario in known]
     unknown = sorted(set(wanted) - set(names))

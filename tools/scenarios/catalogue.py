@@ -62,13 +62,7 @@ Chain = tuple[Scenario, ...]
 
 
 def load(directory: Path = SCENARIOS) -> list[Scenario]:
-    return [_read(file) for file in sorted(directory.glob("*/molecule.yml")) if not file.parent.is_symlink()]
-
-
-def resolve(names: Iterable[str], directory: Path = SCENARIOS) -> list[str]:
-    """Replaces the name of each link in `molecule/` with that of the scenario to which it points."""
-    aliases = {link.name: link.readlink().name for link in directory.iterdir() if link.is_symlink()}
-    return [aliases.get(name, name) for name in names]
+    return [_read(file) for file in sorted(directory.glob("*/molecule.yml"))]
 
 
 def _read(file: Path) -> Scenario:

@@ -36,10 +36,10 @@ def steps_of(config):
     return {entry.split()[0] for entry in config["scenario"]["test_sequence"]}
 
 
-def test_index_lists_every_scenario_and_link_once():
+def test_index_lists_every_scenario_once():
     rows = re.findall(r"^\| \[`(\w+)`\]\((\w+)\)", (SCENARIOS / "README.md").read_text(), re.MULTILINE)
     directories = [file.parent for file in SCENARIOS.glob("*/molecule.yml")]
-    assert sorted(rows) == sorted((directory.name, directory.resolve().name) for directory in directories)
+    assert sorted(rows) == sorted((directory.name, directory.name) for directory in directories)
 
 
 @pytest.mark.parametrize("name", BY_NAME)

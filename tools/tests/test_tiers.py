@@ -14,7 +14,7 @@ import yaml
 from tests.support.sampling import FULL, SEED
 from tools import run_all
 from tools.benchmarks import suite
-from tools.scenarios.catalogue import CHAINS, ON_REQUEST, load, resolve, sampled
+from tools.scenarios.catalogue import CHAINS, ON_REQUEST, load, sampled
 from tools.tiers import TIERS, Step, select
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -73,12 +73,6 @@ def test_three_consecutive_samples_have_every_scenario_and_split_no_chain(monkey
     assert first != everything == first | second | third == names(FULL, 1)
     assert {name for name in everything if not name.startswith("role_")} <= first & second & third
     assert all(first >= set(chain) or first.isdisjoint(chain) for chain in CHAINS)
-
-
-def test_a_scenario_with_several_names_runs_once():
-    aliases = ["role_recover", "role_replace", "role_restore", "role_rotate", "role_rotate_ca"]
-    assert set(resolve([*aliases, "default"])) == {"role_operations", "default"}
-    assert {scenario.name for scenario in load()} & {*aliases, "role_operations"} == {"role_operations"}
 
 
 def test_the_scheduled_workflow_runs_every_part():

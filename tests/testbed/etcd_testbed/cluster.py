@@ -8,7 +8,6 @@ from __future__ import annotations
 import functools
 import ssl
 import time
-import warnings
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, Literal, TypeVar
@@ -281,12 +280,6 @@ class Cluster:
         """The CA that issued the certificates."""
         return certificates.ca_of_testbed()
 
-    @property
-    def authority(self) -> trustme.CA:
-        """The deprecated name of `ca`."""
-        warnings.warn("Cluster.authority is deprecated. Use Cluster.ca instead.", FutureWarning, stacklevel=2)
-        return self.ca
-
     def gateway_of(self, url: str, keeps_alive: bool = False) -> Gateway:
         """Returns a client for a client or peer URL of this cluster."""
         return Gateway(url, self.minor, lambda: self._tls_context, self._log_in, keeps_alive)
@@ -523,16 +516,9 @@ class Cluster:
                         member.ready_at = None
         self._links = links
 
-    def environment_of(self, member: Member | Host | None = None, host: Host | None = None) -> dict[str, str]:
+    def environment_of(self, host: Host) -> dict[str, str]:
         """Returns a host's etcd variables for addresses, disk, timing and TLS, without the member identity."""
-        if member is not None and host is not None:
-            warnings.warn(
-                "environment_of(member, host) is deprecated. Pass only the host.", FutureWarning, stacklevel=2
-            )
-        target = member if host is None else host
-        if target is None or isinstance(target, Member):
-            raise TypeError("environment_of() needs a host")
-        return startup.environment_of(self, target)
+        return startup.environment_of(self, host)
 
 
 def _links_with_new_hosts(names: Iterable[str], links: Mapping[Link, Conditions]) -> dict[Link, Conditions]:

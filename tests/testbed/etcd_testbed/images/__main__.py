@@ -8,7 +8,6 @@ from __future__ import annotations
 import argparse
 import os
 import sys
-import warnings
 from collections.abc import Sequence
 
 import docker
@@ -31,7 +30,6 @@ def parsed(arguments: Sequence[str] | None) -> argparse.Namespace:
     commands = parser.add_subparsers(dest="command", required=True)
     build = commands.add_parser("build", help="build missing or outdated images")
     build.add_argument("--kind", action="append", choices=KINDS, help="may be repeated (default: all)")
-    build.add_argument("--suite", action="append", choices=("bookworm", "trixie"), help="deprecated, has no effect")
     build.add_argument("--refresh", action="store_true", help="rebuild even if the recipe is unchanged")
     build.add_argument(
         "--if-engine",
@@ -40,10 +38,7 @@ def parsed(arguments: Sequence[str] | None) -> argparse.Namespace:
     )
     commands.add_parser("list", help="list the test images and whether they are built")
     commands.add_parser("remove", help="remove the images of this project")
-    args = parser.parse_args(arguments)
-    if getattr(args, "suite", None):
-        warnings.warn("--suite is deprecated: the same images serve every etcd release.", FutureWarning, stacklevel=1)
-    return args
+    return parser.parse_args(arguments)
 
 
 def build(client: docker.DockerClient, wanted: argparse.Namespace) -> None:

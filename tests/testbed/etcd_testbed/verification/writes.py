@@ -33,8 +33,3 @@ def test_no_write_failed(writer: dict[str, Any]) -> None:
     assert writer["acknowledged"] > 0
     details = {name: writer[name] for name in ("failed", "lost", "violations", "gaps", "refusals")}
     assert (writer["failed"], writer["lost"], writer["violations"]) == (0, 0, []), details
-
-
-# Earlier names, for scenarios that import them.
-test_writes_never_stood_still_for_longer_than_an_election_takes = test_write_gaps_are_reported
-test_writes_never_stood_still_for_as_long_as_an_election_takes = test_write_gaps_are_reported
