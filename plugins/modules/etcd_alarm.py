@@ -35,13 +35,11 @@ options:
   state:
     description:
       - V(absent) performs the required maintenance and checks, and disarms the alarms.
-      - V(listed) only returns the alarms. It is deprecated, and will be removed in version 10.0.0. Use
-        M(quorum.etcd.etcd_alarm_info) instead.
+      - To list the alarms without a change, use M(quorum.etcd.etcd_alarm_info).
     type: str
     choices:
-      - listed
       - absent
-    default: listed
+    required: true
   compact:
     description:
       - Whether to compact the key history before defragmenting if a member uses more than 90 percent of its quota. With
@@ -217,7 +215,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     CONNECTION,
     CONNECTION_TOGETHER,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_alarm import manage_alarms
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_alarm import disarm_alarms
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.maintenance import DISKS, LEASE
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
@@ -226,7 +224,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.results import
 def main() -> None:
     module = EtcdModule(
         argument_spec={
-            "state": {"type": "str", "choices": ["listed", "absent"], "default": "listed"},
+            "state": {"type": "str", "choices": ["absent"], "required": True},
             "compact": {"type": "bool", "default": False},
             "data_dir": {"type": "path"},
             "wait_timeout": {"type": "float", "default": 120.0},
@@ -238,10 +236,7 @@ def main() -> None:
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
-    if module.params["state"] == "listed":
-        message = "state=listed, the default of etcd_alarm, is deprecated. Use quorum.etcd.etcd_alarm_info."
-        module.deprecate(message, version="10.0.0", collection_name="quorum.etcd")
-    run_module(module, lambda: manage_alarms(module.params, module.check_mode))
+    run_module(module, lambda: disarm_alarms(module.params, module.check_mode))
 
 
 if __name__ == "__main__":

@@ -29,9 +29,9 @@ options:
   certificates:
     description:
       - The certificates to check.
-      - Required, unless the deprecated options O(wanted) and O(hosts) are used instead.
     type: list
     elements: dict
+    required: true
     suboptions:
       certificate:
         description:
@@ -67,51 +67,8 @@ options:
             certificate's common name as the user name.
         type: bool
         default: false
-  wanted:
-    description:
-      - Deprecated. Use M(quorum.etcd.etcd_certificate_plan) instead.
-      - The new certificates and CA bundles of a host. They are refused with V(untrusted_certificate) if this host and
-        O(hosts) would no longer trust each other. Only names and key identifiers are compared, not signatures.
-    type: dict
-    suboptions:
-      name:
-        description:
-          - Name of the host.
-        type: str
-        required: true
-      files:
-        description:
-          - The contents of V(server.crt), V(client.crt), V(peer.crt), V(ca.crt) and V(peer-ca.crt), in PEM format.
-          - Unchanged files can be omitted. For a certificate that is not issued yet, specify its CA certificate.
-        type: dict
-        required: true
-  hosts:
-    description:
-      - Deprecated, together with O(wanted).
-      - The current certificates and CA bundles of all cluster hosts.
-    type: list
-    elements: dict
-    default: []
-    suboptions:
-      name:
-        description:
-          - Name of the host.
-        type: str
-        required: true
-      files:
-        description:
-          - The contents of V(server.crt), V(client.crt), V(peer.crt), V(ca.crt) and V(peer-ca.crt), in PEM format.
-          - A missing file is left out, or V(null).
-        type: dict
-        required: true
-      current:
-        description:
-          - Whether the member was started with these CA bundles or is stopped.
-        type: bool
-        default: true
 seealso:
-  - module: quorum.etcd.etcd_certificate_plan
-  - module: quorum.etcd.etcd_served_certificate
+  - module: quorum.etcd.given_certificate_check
 """
 
 EXAMPLES = r"""
@@ -140,15 +97,6 @@ refusal:
     message: "files/n1.crt expired 12 days ago: renew it"
     arithmetic: {before: null, after: null}
     next_step: Nothing uses these files yet. Correct them first.
-error:
-  description: Details of the file that could not be parsed. See RV(quorum.etcd.etcd_member#module:error) for the
-    structure.
-  type: dict
-  returned: when a file in O(wanted) or O(hosts) contains no certificate
-  sample:
-    code: tls_error
-    message: "server.crt of n1: it contains no certificate in PEM format"
-    next_step: Provide a file of PEM certificates.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_certificate_check

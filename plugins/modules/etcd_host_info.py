@@ -240,10 +240,6 @@ options:
         description:
           - A CA certificate in PEM format. Renewal is due if the certificate was issued by a different CA.
         type: str
-      authority:
-        description:
-          - Deprecated name of O(certificates[].ca). The two are mutually exclusive.
-        type: str
       given:
         description:
           - The user-provided certificate for this host, in PEM format. Renewal is due if the installed certificate

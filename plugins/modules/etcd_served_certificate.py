@@ -27,9 +27,9 @@ options:
   certificates:
     description:
       - The certificates to verify.
-      - Required, unless the deprecated options for a single certificate are used instead.
     type: list
     elements: dict
+    required: true
     suboptions:
       certificate:
         description:
@@ -58,26 +58,6 @@ options:
         type: list
         elements: str
         default: []
-  certificate:
-    description:
-      - Deprecated. Use O(certificates[].certificate) instead.
-    type: path
-  key:
-    description:
-      - Deprecated. Use O(certificates[].key) instead.
-    type: path
-  served_at:
-    description:
-      - Deprecated. Use O(certificates[].served_at) instead.
-    type: list
-    elements: str
-    default: []
-  accepted_by:
-    description:
-      - Deprecated. Use O(certificates[].accepted_by) instead.
-    type: list
-    elements: str
-    default: []
   listen_urls:
     description:
       - The listen URLs of the member on this host. If a name in the certificate resolves to a loopback address here,
@@ -96,8 +76,6 @@ options:
         being replaced.
     type: float
     default: 10
-seealso:
-  - module: quorum.etcd.etcd_certificate_plan
 """
 
 EXAMPLES = r"""

@@ -21,7 +21,13 @@ PLAYBOOK = """
   gather_facts: false
   vars: {ours: 1, ours: 2}
   tasks:
-    - quorum.etcd.etcd_certificate_check: {wanted: {name: n1, files: {}}}
+    - outdated:
+"""
+OUTDATED_MODULE = """#!/usr/bin/python
+from ansible.module_utils.basic import AnsibleModule
+module = AnsibleModule({})
+module.deprecate("This module is outdated.", version="99.0.0", collection_name="quorum.etcd")
+module.exit_json()
 """
 LOAD = """
 import sys
@@ -37,14 +43,14 @@ def test_only_our_warnings_are_found(callback, tmp_path, ansible_log):
     packages.mkdir(parents=True)
     (packages / "other.yml").write_text("- {hosts: localhost, gather_facts: false, vars: {a: 1, a: 2}}")
     (tmp_path / "play.yml").write_text(PLAYBOOK)
+    (tmp_path / "library").mkdir()
+    (tmp_path / "library/outdated.py").write_text(OUTDATED_MODULE)
     run([str(tmp_path / "play.yml")], tmp_path, {"ANSIBLE_STDOUT_CALLBACK": callback})
-    (tmp_path / "copy.log").write_text(ansible_log.read_text())
 
     printed = ansible_warnings.printed(ansible_log.read_text())
     deprecation, duplicate = ansible_warnings.take(ansible_log)
     assert printed == [deprecation, duplicate]
-    assert ("wanted" in deprecation, "ours" in duplicate) == (True, True)
-    assert ansible_warnings.take(tmp_path / "copy.log", allow_deliberate=True) == [duplicate]
+    assert ("outdated" in deprecation, "ours" in duplicate) == (True, True)
 
 
 def test_yaml_files_load_without_a_warning(tmp_path, ansible_log):

@@ -1,14 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd_alarm: lists or disarms alarms."""
+"""etcd_alarm: disarms alarms."""
 
 from __future__ import annotations
 
 import typing as t
 
 from .._core.health.alarms import DisarmOptions, Hash, alarms_text, plan_disarming
-from .._core.member.plan import Plan, Verdict
+from .._core.member.plan import Verdict
 from .._core.state.model import CORRUPT, Cluster
 from .._core.state.quorum import has_alarm
 from .._core.state.steps import Step
@@ -21,13 +21,9 @@ from .maintenance import check_mode_diff, maintenance_data, under_lease, with_sp
 from .results import Result
 
 
-def manage_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Lists or disarms the alarms. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
+def disarm_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+    """Disarms the alarms. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
     with EndpointPool(connection_of(params)) as pool:
-        if params["state"] == "listed":
-            cluster = observe_with_quotas(pool)
-            unchanged = Outcome(cluster, cluster, Plan(), (), (), (), ())
-            return _module_result(unchanged, check_mode)
         options = DisarmOptions(params["compact"], frozenset(params["accept"]))
         planner = with_space_check(params, lambda cluster, done: _plan_with_hashes(pool, cluster, options, done))
         with under_lease(params, check_mode, planner) as leased_planner:

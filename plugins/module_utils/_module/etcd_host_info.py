@@ -44,7 +44,7 @@ from .._operations.host.service_environment import marker_variables, settings_ne
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
 from .commands import runner_of
-from .etcd_module import DEPRECATED, VERBATIM, UnloggedModule
+from .etcd_module import VERBATIM, UnloggedModule
 from .host_info_settings import (
     current_settings,
     first_start_data,
@@ -71,7 +71,6 @@ _CERTIFICATE: dict[str, dict[str, t.Any]] = {
     "key": {"type": "path", "no_log": False},
     "key_type": {"type": "str", "choices": ["ECDSA", "RSA"]},
     "ca": {"type": "str", **VERBATIM},
-    "authority": {"type": "str", **DEPRECATED},
     "given": {"type": "str", **VERBATIM},
     "given_key": {"type": "str", "no_log": False},
 }
@@ -97,7 +96,6 @@ CERTIFICATES: dict[str, t.Any] = {
     "elements": "dict",
     "default": [],
     "options": _CERTIFICATE,
-    "mutually_exclusive": [("ca", "authority")],
 }
 
 
@@ -366,7 +364,7 @@ def _certificate_data(options: t.Mapping[str, t.Any]) -> Result:
         renew_before_days=options["renew_before_days"],
         key=options["key"] or "",
         key_type=options["key_type"] or "",
-        ca=options["ca"] or options["authority"] or "",
+        ca=options["ca"] or "",
         given=options["given"] or "",
         given_key=options["given_key"] or "",
     )

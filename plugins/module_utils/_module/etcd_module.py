@@ -16,8 +16,6 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 KEEP_EMPTY = {"context": {"keep_empty": True}}
 VERBATIM = {"context": {"form": "verbatim"}}
 EXACT = {"context": {"form": "exact", "keep_empty": True}}
-# In the specification of an option, this makes Ansible warn when the option is used.
-DEPRECATED = {"removed_in_version": "10.0.0", "removed_from_collection": "quorum.etcd"}
 # A float represents every integer below this exactly.
 _EXACT_FLOAT_LIMIT = 1e15
 
@@ -105,10 +103,3 @@ def is_canonical(option: t.Mapping[str, t.Any], value: object) -> bool:
     if form == "release":
         return value.replace(".", "").isdecimal()
     return form in ("str", "member_id") and value in option.get("choices", (value,))
-
-
-def require_either(module: AnsibleModule, option: str, deprecated: str) -> None:
-    """Fails the module unless an option or its deprecated predecessor has a value."""
-    # `required_one_of` accepts null, and would advertise the old option.
-    if module.params[option] is None and module.params[deprecated] is None:
-        module.fail_json(msg=f"missing required arguments: {option}")

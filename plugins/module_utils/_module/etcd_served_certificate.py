@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from .._operations.tls.served_certificate import CertificateCheck, verify_certificates
-from .etcd_module import DEPRECATED, EtcdModule, require_either
+from .etcd_module import EtcdModule
 from .results import Result, run_module
 
 _CERTIFICATE = {
@@ -19,7 +19,7 @@ _CERTIFICATE = {
     "accepted_by": {"type": "list", "elements": "str", "default": []},
 }
 OPTIONS: dict[str, t.Any] = {
-    "certificates": {"type": "list", "elements": "dict", "options": _CERTIFICATE},
+    "certificates": {"type": "list", "elements": "dict", "required": True, "options": _CERTIFICATE},
     "listen_urls": {"type": "list", "elements": "str", "default": []},
     "request_timeout": {"type": "float", "default": 5.0},
     "wait_timeout": {"type": "float", "default": 10.0},
@@ -27,36 +27,22 @@ OPTIONS: dict[str, t.Any] = {
 
 
 def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            **OPTIONS,
-            "certificate": {"type": "path", **DEPRECATED},
-            "key": {"type": "path", "no_log": False, **DEPRECATED},
-            "served_at": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
-            "accepted_by": {"type": "list", "elements": "str", "default": [], **DEPRECATED},
-        },
-        mutually_exclusive=[("certificates", old) for old in ("certificate", "key", "served_at", "accepted_by")],
-        required_by={"certificate": "key"},
-        supports_check_mode=True,
-    )
-    require_either(module, "certificates", "certificate")
+    module = EtcdModule(argument_spec=OPTIONS, supports_check_mode=True)
     run_module(module, lambda: verify_served_certificates(module.params))
 
 
 def verify_served_certificates(params: t.Mapping[str, t.Any]) -> Result:
     """Verifies the certificates that the URLs serve. Raises EtcdError, InvalidEndpoint."""
-    # The deprecated options describe one certificate, with the same keys.
-    certificates = [params] if params["certificates"] is None else params["certificates"]
     checks = [
         CertificateCheck(
             certificate=options["certificate"],
             key=options["key"],
-            ca_cert=options.get("ca_cert") or "",
+            ca_cert=options["ca_cert"] or "",
             served_at=tuple(options["served_at"]),
             accepted_by=tuple(options["accepted_by"]),
             listen_urls=tuple(params["listen_urls"]),
         )
-        for options in certificates
+        for options in params["certificates"]
     ]
     served = []
     for handshake in verify_certificates(checks, params["request_timeout"], params["wait_timeout"]):

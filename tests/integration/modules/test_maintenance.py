@@ -59,8 +59,8 @@ def sizes(cluster: Cluster) -> dict[str, tuple[int, int]]:
 
 
 def alarms(cluster: Cluster) -> list[tuple[str, str]]:
-    found, listed = run("etcd_alarm_info", cluster, wait_timeout=None), run("etcd_alarm", cluster)
-    assert (found.changed, listed.changed, listed["alarms"]) == (False, False, found["alarms"])
+    found = run("etcd_alarm_info", cluster, wait_timeout=None)
+    assert not found.changed
     return sorted((alarm["kind"], alarm["member"]["name"]) for alarm in found["alarms"])
 
 

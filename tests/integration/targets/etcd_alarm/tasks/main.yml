@@ -20,10 +20,6 @@
       check_mode: true
       register: raised
 
-    - name: List it with the deprecated state
-      quorum.etcd.etcd_alarm: {state: listed}
-      register: listed
-
     - name: Disarm it in check mode
       quorum.etcd.etcd_alarm: {state: absent}
       check_mode: true
@@ -42,7 +38,6 @@
         that:
           - before.alarms == []
           - raised is not changed and raised.alarms | map(attribute='kind') == ['NOSPACE']
-          - listed is not changed and listed.alarms == raised.alarms
           - planned is changed and planned.done == []
           - disarmed is changed and disarmed.done == planned.plan
           - again is not changed

@@ -34,12 +34,10 @@ def disks_with(mebibytes):
 
 
 @pytest.mark.option("state")
-@pytest.mark.parametrize("options", [{}, {"state": "listed", "compact": True}])
-def test_alarms_are_only_listed_by_default(options):
+@pytest.mark.parametrize("options", [{}, {"state": ""}, {"state": None}, {"state": "listed", "compact": True}])
+def test_nothing_is_disarmed_without_the_state_absent(options):
     cluster = full()
-    run = etcd_alarm(cluster, **options)
-    assert not run.changed
-    assert [(alarm["kind"], alarm["member"]["name"]) for alarm in run["alarms"]] == [("NOSPACE", "m2")]
+    assert not etcd_alarm(cluster, **options).ok
     assert (cluster.alarms, cluster.request_urls) == ({NOSPACE}, [])
 
 

@@ -262,7 +262,7 @@ def test_change_is_not_committed_after_a_failed_handshake(member, monkeypatch):
     checks = fake_function(monkeypatch, etcd_served_certificate, "verify_served_certificates", FAILURE)
     member.stage()
     member.start()
-    assert not member.change("committed", handshakes={"listen_urls": LISTEN_URLS}).ok
+    assert not member.change("committed", handshakes={"certificates": [], "listen_urls": LISTEN_URLS}).ok
     assert checks[0].params["listen_urls"] == LISTEN_URLS
     member.change("rolled_back", cause="a test")
     assert read_tree(member.etc) == OLD
