@@ -23,6 +23,8 @@ _SYNONYMS = {
     **dict.fromkeys(("keys", "keys_restore", "restore_prefix", "restore_pattern", "restore_only"), "restore_keys"),
     **dict.fromkeys(("until", "restore_to"), "restore_until"),
     **dict.fromkeys(("restore_rev", "restore_at_revision"), "restore_revision"),
+    "rotate_authorities": "rotate_ca",
+    "keep_old_authorities": "keep_old_ca",
 }
 _NAMES = {**{variable.name: variable.name for variable in VARIABLES.values()}, **_SYNONYMS}
 # Without the role's prefix, any other name is likely to belong to another role, as `etcd_group` does.

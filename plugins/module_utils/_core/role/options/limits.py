@@ -37,10 +37,15 @@ def limits_of(options: Options, secrets: t.Mapping[str, t.Any]) -> dict[str, str
     if _discards_member_data(options):
         limits["group"] = f"act on the hosts of the group {options.get('group')}"
     if _deletes_backups(options):
-        limits["backup_keep"] = "delete the backups beyond the present retention"
-        limits["backup_keep_days"] = "delete the backups beyond the present retention"
+        limits["backup_keep"] = "follow another retention rule"
+        limits["backup_keep_days"] = "follow another retention rule"
     if operation.maintains:
         limits["compact"] = "be free to compact the history"
+    if operation.rotates_certificates and options.get("rotate_ca"):
+        limits["keep_old_ca"] = "stop trusting the old CAs"
+        limits["pause_rotation"] = "switch to the new CAs before every client trusts them"
+    elif operation.rotates_certificates:
+        limits["rotate_ca"] = "keep the present CAs"
     protections = _OF_BACKUP if _deletes_backups(options) else {}
     if operation.reconciles or operation.takes_over:
         protections = _OF_DEPLOYMENT
