@@ -19,17 +19,30 @@ action_groups:
     - etcd_snapshot
     - etcd_user
 plugin_routing:
+  filter:
+    log_complaints:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Read the log with journalctl, or run quorum.etcd.status.
+    option_problems:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Run quorum.etcd.plan, which validates the variables.
   modules:
+    etcd_certificate_plan:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Run quorum.etcd.plan, which lists the certificates that are due.
     evaluate:
-      deprecation:
-        removal_version: 10.0.0
+      tombstone:
+        removal_version: 1.0.0
         warning_text: Use ansible.builtin.set_fact and ansible.builtin.assert.
     role_check:
-      deprecation:
-        removal_version: 10.0.0
+      tombstone:
+        removal_version: 1.0.0
         warning_text: Run the role, which makes its checks itself.
   test:
     same_release:
-      deprecation:
-        removal_version: 10.0.0
+      tombstone:
+        removal_version: 1.0.0
         warning_text: Use ansible.builtin.version.

@@ -21,7 +21,6 @@ import pytest
 from tools import ansible_warnings
 
 MARKS = (
-    "deprecated_names: uses names that the collection has deprecated, so their warnings do not fail the test",
     "differs(DIFFERENCE, ...): what etcd answers depends on its release; rows of tests.support.differences",
     "expensive: an integration test that needs tens of seconds of CPU time; only `make test-all` runs it",
     "follows(CODE, ..., foreign=False): causes these refusals or errors, does what they say, and succeeds",
@@ -75,10 +74,9 @@ def ansible_log(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 
 @pytest.fixture(autouse=True)
-def _fail_on_ansible_warnings(request: pytest.FixtureRequest, ansible_log: Path) -> Iterator[None]:
+def _fail_on_ansible_warnings(ansible_log: Path) -> Iterator[None]:
     yield
-    marked = request.node.get_closest_marker("deprecated_names") is not None
-    if warnings := ansible_warnings.take(ansible_log, allow_deliberate=marked):
+    if warnings := ansible_warnings.take(ansible_log):
         pytest.fail("\n".join(warnings), pytrace=False)
 
 

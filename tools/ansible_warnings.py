@@ -28,7 +28,6 @@ THIRD_PARTY = re.compile(
 )
 """A warning counts as ours unless it matches. Add the text of a third party's warning that names no file."""
 ABOUT_ANSIBLE = re.compile(r"Deprecation warnings can be disabled|running the development version of Ansible")
-DELIBERATE = re.compile(r"removed from (collection )?'?quorum\.etcd\b")
 
 
 def logging_to(log: Path) -> dict[str, str]:
@@ -42,17 +41,13 @@ def inherited() -> dict[str, str]:
     return logging_to(Path(log)) if log else {}
 
 
-def take(log: Path, *, allow_deliberate: bool = False) -> list[str]:
-    """Empties the log, and returns the warnings that we cause.
-
-    `allow_deliberate` omits the deprecations that the collection itself announces.
-    """
+def take(log: Path) -> list[str]:
+    """Empties the log, and returns the warnings that we cause."""
     if not log.exists():
         return []
     warnings = _warnings(log.read_text(errors="replace"))
     os.truncate(log, 0)
-    ours = [text for text in warnings if UNWANTED.match(text) and not THIRD_PARTY.search(text)]
-    return [text for text in ours if not (allow_deliberate and DELIBERATE.search(text))]
+    return [text for text in warnings if UNWANTED.match(text) and not THIRD_PARTY.search(text)]
 
 
 def printed(log_text: str) -> list[str]:

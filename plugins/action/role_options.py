@@ -10,7 +10,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
 
 from ..module_utils._core.config.member_address import PLACEHOLDER
-from ..module_utils._core.options import deprecated_names, entry_points, misspellings, parser
+from ..module_utils._core.options import entry_points, misspellings, parser
 from ..module_utils._core.options.controller import Controller, absolute_paths
 from ..module_utils._core.options.play_hosts import play_hosts_of
 from ..module_utils._core.options.variables import with_prefix
@@ -183,7 +183,7 @@ class ActionModule(Action):
             return self._variables.derive(name, inputs.parsed, options)
 
         self._refuse_misspellings(options, inputs.secrets)
-        self._warn_of_names(inputs.parsed)
+        _warn(misspellings.unknown_variables(map(str, self._task_vars)))
         verified = _raise_if_refusal(verify_options(inputs, lambda: derive(_UNIT)))
         _warn(verified.warnings)
         if inputs.discovered.scope.needs_all_hosts:
@@ -214,13 +214,6 @@ class ActionModule(Action):
             refusals += check_spelling(options, limits, misspellings.misspellings(map(str, self._task_vars), extra))
         if refusals:
             raise Refused(combine_refusals(refusals))
-
-    def _warn_of_names(self, parsed: parser.Parsed) -> None:
-        """Warns about unknown role variables and deprecated names."""
-        _warn(misspellings.unknown_variables(map(str, self._task_vars)))
-        used = {**parsed.values, deprecated_names.ENTRY_POINT: self._entry_point}
-        for message in deprecated_names.deprecations(used):
-            Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
 
     def _survey_directories(self, inputs: Inputs) -> Data:
         """Returns the controller's directories that may hold the CAs and backups; empty if there is no choice."""

@@ -29,8 +29,7 @@ options:
     required: true
   release:
     description:
-      - The target etcd version, for example V(3.7.5). Settings that it does not support are omitted. Use
-        P(quorum.etcd.option_problems#filter) to detect them beforehand.
+      - The target etcd version, for example V(3.7.5). Settings that it does not support are omitted.
       - If empty, setting names are not translated.
     type: str
     default: ''

@@ -24,7 +24,7 @@ options:
 EXAMPLES = r"""
 - name: Show the host from which the role queries the cluster
   ansible.builtin.debug:
-    msg: "{{ lookup('quorum.etcd.role_value', 'query_host') }}"
+    msg: "{{ lookup('quorum.etcd.role_value', 'remaining_moves') }}"
 """
 
 RETURN = r"""

@@ -55,7 +55,6 @@ options:
     type: str
 seealso:
   - module: quorum.etcd.etcd_ca_info
-  - module: quorum.etcd.etcd_certificate_plan
 """
 
 EXAMPLES = r"""

@@ -78,8 +78,6 @@ options:
           - The CA bundle for peer connections.
         type: str
         required: true
-seealso:
-  - module: quorum.etcd.etcd_certificate_plan
 """
 
 EXAMPLES = r"""
@@ -119,8 +117,7 @@ trust_mark:
   returned: success
 certificates:
   description:
-    - The existing certificates in PEM format, indexed by path without extension. Pass this to
-      M(quorum.etcd.etcd_certificate_plan).
+    - The existing certificates in PEM format, indexed by path without extension.
   type: dict
   returned: success
 keys:

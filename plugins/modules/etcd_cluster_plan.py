@@ -249,7 +249,7 @@ options:
             type: str
   certificates:
     description:
-      - The certificates to renew, from RV(quorum.etcd.etcd_certificate_plan#module:due). They are listed in RV(text).
+      - The certificates to renew. They are listed in RV(text).
     type: list
     elements: dict
     default: []

@@ -40,7 +40,6 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "has_clients": clients.has_clients,
     "keeps_certificates": adoption.keeps_certificates,
     "lacks_ca_keys": signing.lacks_keys,
-    "lease_host": group.lease_host,
     "leased_after_failure": _leased_hosts_after_failure,
     "leased_hosts": lambda _run: _leases.hosts(),
     "migration_options": requests.migration_options,
@@ -48,7 +47,5 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "outside_limit": reachability.outside_limit,
     "plan_is_current": lambda run: conditions.is_first_plan_current(run, _previous_lease_holders()),
     "previous_item_failed": lambda _run: Loop.previous_item_failed,
-    "query_host": group.query_host,
     "remaining_moves": sequence.planned_moves,
-    "survivor_host": requests.survivor_host,
 }

@@ -25,8 +25,6 @@ DEFAULT_ADDRESS = "etcd_cluster__default_address"
 _DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
 _PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
 
-_PREVIOUS_PASSWORD = "etcd_cluster_previous_root_password"
-
 
 class RoleVariables:
     """The role's variables for one host, which are evaluated on demand.
@@ -52,14 +50,7 @@ class RoleVariables:
 
     def secrets(self, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
         """Returns the values of the secret variables. Their templates see the parsed variables in `values`."""
-        secrets = {}
-        for name in parser.SECRETS:
-            if name == _PREVIOUS_PASSWORD and name not in self._raw:
-                # Outside the role, the previous password need not be defined.
-                secrets[name] = ""
-            else:
-                secrets[name] = self.evaluate(name, values)
-        return secrets
+        return {name: self.evaluate(name, values) for name in parser.SECRETS}
 
     def evaluate(self, name: str, values: t.Mapping[str, t.Any]) -> t.Any:
         """Returns a variable as plain data. `values` replace other variables, and are not templated again."""

@@ -50,7 +50,7 @@ class Role:
     def __init__(self) -> None:
         self._loader = DataLoader()
         specs = self._read("meta/argument_specs.yml")["argument_specs"].values()
-        self._options = {name: option for spec in specs for name, option in spec["options"].items()}
+        self._options = {name: option for spec in specs for name, option in spec.get("options", {}).items()}
         internal = [self._read(f"vars/main/{path.name}") for path in sorted((ROLE / "vars" / "main").glob("*.yml"))]
         self._variables = {**self._read("defaults/main.yml"), **dict(ChainMap(*internal)), **PLAY_VARIABLES}
 

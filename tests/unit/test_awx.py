@@ -147,7 +147,7 @@ def test_awx_accepts_the_survey(playbook):
 
 @pytest.mark.parametrize("playbook", SURVEYS)
 def test_survey_matches_its_playbook_options(playbook):
-    options = SPECS[playbook]["options"]
+    options = SPECS["main"]["options"] | SPECS[playbook].get("options", {})
     asked = {question["variable"]: question for question in SURVEYS[playbook]["spec"]}
     assert asked.keys() <= options.keys()
     assert {name for name, option in options.items() if option.get("required")} <= asked.keys()

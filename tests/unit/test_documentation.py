@@ -68,8 +68,7 @@ def test_every_module_documents_its_attributes(documented):
 
 def test_a_module_is_marked_internal_unless_it_is_listed_for_users(documented):
     page = (ROOT / "docs/reference/plugins.md").read_text()
-    for_users, _heading, internal = page.partition("## Building blocks of the role")
-    assert f"`{documented.name}`" in (internal if documented.is_internal else for_users)
+    assert (f"| `{documented.name}` |" in page) == (not documented.is_internal)
     assert documented.is_internal == ("quorum.etcd._building_block" in documented.fragments)
 
 

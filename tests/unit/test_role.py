@@ -24,13 +24,12 @@ except ImportError:  # before 2.19 every text was one that may be expanded
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
 DEFAULTS = load_yaml((ROLE / "defaults" / "main.yml").read_text())
 SPECS = load_yaml((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
-OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items()}
+OPTIONS = {name: option for spec in SPECS.values() for name, option in spec.get("options", {}).items()}
 ENTRY_POINTS = {
     "main": "deploy",
     "adopt": "adopt",
     "uninstall": "uninstall",
     "plan": "plan",
-    "preview": "plan",
     "status": "status",
     "check": "check",
     "backup": "backup",

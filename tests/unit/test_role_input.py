@@ -17,7 +17,9 @@ from tests.support.fast_yaml import load_yaml
 
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
 SPECS = load_yaml((ROLE / "meta/argument_specs.yml").read_text())["argument_specs"]
-OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items() if PREFIX in name}
+OPTIONS = {
+    name: option for spec in SPECS.values() for name, option in spec.get("options", {}).items() if PREFIX in name
+}
 INPUT = ROLE / "vars/main/input.yml"
 CONDITIONS = ("when", "until", "failed_when", "changed_when", "that")
 

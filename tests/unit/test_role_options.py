@@ -20,12 +20,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variable
 from tests.support.fast_yaml import load_yaml
 from tools import ansible_startup
 
-pytestmark = pytest.mark.deprecated_names
-
 ROOT = Path(__file__).resolve().parents[2]
 ROLE = ROOT / "roles" / "etcd_cluster"
 SPECS = load_yaml((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
-OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items()}
+OPTIONS = {name: option for spec in SPECS.values() for name, option in spec.get("options", {}).items()}
 RELEASE = "etcd_cluster_upgrade_to"
 
 
@@ -406,17 +404,6 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     "etcd_cluster_rotate_ca": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_upgrade_take_snapshots": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_keep_old_ca": [("maybe", NO_BOOLEAN)],
-    **{
-        old: [
-            ("maybe", NO_BOOLEAN),
-            ({old: "true", new: False}, f"{new}.*{old}"),
-            ({old: False, new: "true"}, f"{new}.*{old}"),
-        ]
-        for old, new in (
-            ("etcd_cluster_rotate_authorities", "etcd_cluster_rotate_ca"),
-            ("etcd_cluster_keep_old_authorities", "etcd_cluster_keep_old_ca"),
-        )
-    },
     "etcd_cluster_manage_firewall": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_validate_certs": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_sandbox": [("maybe", NO_BOOLEAN)],
@@ -521,8 +508,7 @@ def test_the_defaults_are_right(complaints):
         {"etcd_cluster_version": "v3.6.16", "etcd_cluster_mirror": "releases"},
         {RELEASE: "3.5.30", "etcd_cluster_packages": ["etcd-server=3.5.30*"]},
         {"etcd_cluster_downgrade_to": "3.6.16", "etcd_cluster_packages": ["etcd-server=3.6.16*"]},
-        {"etcd_cluster_rotate_authorities": "true", "etcd_cluster_keep_old_authorities": "yes"},
-        {"etcd_cluster_rotate_authorities": "true", "etcd_cluster_rotate_ca": True},
+        {"etcd_cluster_rotate_ca": "true", "etcd_cluster_keep_old_ca": "yes"},
         {"etcd_cluster_preset": "SSD ", "etcd_cluster_defrag_min_size": "8GiB", "etcd_cluster_members": "n1,n2"},
         {RELEASE: "v3.6.16", "etcd_cluster_install_from": "Present", "etcd_cluster_restore_from": "monday.db"},
         {"etcd_cluster_settings": '{"ETCD_PRE_VOTE": "yes"}', "etcd_cluster_unit_settings": "MemoryMax=4G"},

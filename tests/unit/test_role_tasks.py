@@ -66,7 +66,7 @@ def test_includes_are_at_most_three_levels_deep(entry_point):
         # A second plan is complete, so it is not followed by a third.
         return max((1 + depth(child, (*parents, name)) for child in children - {name, *parents}), default=0)
 
-    assert depth("plan.yml" if entry_point == "preview.yml" else entry_point) <= 3
+    assert depth(entry_point) <= 3
 
 
 @pytest.mark.parametrize("step", [task[STEP] for task in TASKS if STEP in task], ids=lambda step: step["name"])
@@ -77,8 +77,7 @@ def test_a_step_exists_and_takes_its_options(step):
 
 def test_the_lookup_has_exactly_the_values_that_the_role_uses():
     used = set(re.findall(r"role_value', '(\w+)", text_of("tasks", "vars", "templates")))
-    # These are released choices of role_check.
-    assert used | {"lease_host", "query_host", "survivor_host"} == set(VALUES)
+    assert used == set(VALUES)
 
 
 def test_every_variable_that_is_read_is_assigned_and_the_reverse():
@@ -89,8 +88,8 @@ def test_every_variable_that_is_read_is_assigned_and_the_reverse():
     read = {*re.findall(r"\betcd_cluster__\w+", reads), *STATE, EXCLUDED_HOST}
     # The playbooks set the group.
     assert read - assigned == {f"{PREFIX}play_group"}
-    # The action role_options reads the mark. The backup and the diagnosis are for plays.
-    assert assigned - read == {f"{PREFIX}backup", "etcd_cluster_diagnosis"}
+    # The action role_options reads the mark. The diagnosis is for plays.
+    assert assigned - read == {"etcd_cluster_diagnosis"}
     assert set(re.findall(r"(?<!\.)\betcd_cluster_[a-z]\w+", reads)) <= {*parser.TYPES, *parser.SECRETS}
 
 

@@ -26,12 +26,18 @@ from tools.docs.sections import render
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
 DEFAULTS = load_yaml((ROLE / "defaults" / "main.yml").read_text())
 SPECS = load_yaml((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
-OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items()}
+OPTIONS = {name: option for spec in SPECS.values() for name, option in spec.get("options", {}).items()}
 TYPES = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict, "raw": object}
 
 
 def test_the_specification_has_exactly_the_declared_variables():
     assert set(OPTIONS) == set(VARIABLES) >= set(DEFAULTS)
+
+
+def test_no_entry_point_repeats_a_common_variable():
+    """ansible-doc would print it for each of them."""
+    own = {name for entry_point, spec in SPECS.items() if entry_point != "main" for name in spec.get("options", {})}
+    assert own.isdisjoint(SPECS["main"]["options"])
 
 
 def test_the_readme_is_current():
@@ -49,24 +55,20 @@ def test_the_specification_agrees_with_the_record(name):
     # With no_log, ansible-core 2.18 rejects a !vault value.
     assert "no_log" not in option
     assert bool(variable.secret) == ("password" in name or "passphrase" in name)
-    assert option["description"][0].startswith("Deprecated") == bool(variable.replaced_by)
 
 
 @pytest.mark.parametrize("name", sorted(set(VARIABLES) - set(DEFAULTS)))
-def test_only_required_deprecated_selecting_and_optional_flag_variables_lack_a_default(name):
+def test_only_required_selecting_and_optional_flag_variables_lack_a_default(name):
     option, variable = OPTIONS[name], VARIABLES[name]
     assert "default" not in option
     is_optional_flag = variable.flag and variable.flag not in RESERVED_FLAGS
     selects_operation = selected_operation("restore", [name]) != "restore"
-    assert option.get("required") or variable.replaced_by or is_optional_flag or selects_operation
+    assert option.get("required") or is_optional_flag or selects_operation
 
 
 @pytest.mark.parametrize("name", DEFAULTS)
 def test_a_default_is_the_specified_one_and_has_its_type(name):
     default, option = DEFAULTS[name], OPTIONS[name]
-    if option["type"] == "bool":
-        # antsibull-docs rejects a template as the default of a boolean.
-        default = NativeEnvironment().from_string(str(default)).render(etcd_cluster__true=converters.TRUE)
     if name == RECIPIENTS:
         assert not converters.is_literal_empty_list(default), "The default would turn encryption off."
         default = NativeEnvironment().from_string(default).render()
@@ -79,7 +81,7 @@ def test_a_default_is_the_specified_one_and_has_its_type(name):
 def test_a_record_refers_to_declared_variables(name):
     variable, order = VARIABLES[name], [one.name for one in VARIABLES.values()]
     assert set(variable.derived_from) <= set(order[: order.index(variable.name)])
-    assert {variable.replaced_by, *(variable.secret.variables if variable.secret else ())} <= {"", *order}
+    assert set(variable.secret.variables if variable.secret else ()) <= set(order)
     assert variable.check or not variable.needs_item
 
 

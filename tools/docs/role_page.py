@@ -44,17 +44,17 @@ DEFAULTS = {
 
 def sections() -> dict[str, str]:
     specs = yaml.safe_load((PAGE.parent / "meta/argument_specs.yml").read_text(encoding="utf-8"))["argument_specs"]
+    declared = {entry_point: spec.get("options", {}) for entry_point, spec in specs.items()}
     tables: list[tuple[str, list[tuple[str, ...]]]] = []
-    for name, option in {name: option for spec in specs.values() for name, option in spec["options"].items()}.items():
+    for name, option in {name: option for options in declared.values() for name, option in options.items()}.items():
         variable = VARIABLES[name]
         if variable.name in TITLES:
             tables.append((TITLES[variable.name], []))
-        users = [f"`{entry_point}`" for entry_point, spec in specs.items() if name in spec["options"]]
-        only_for = f"{' and '.join(users)}: " if len(users) < len(specs) else ""
+        users = [f"`{entry_point}`" for entry_point, options in declared.items() if name in options]
+        only_for = "" if name in declared["main"] else f"{' and '.join(users)}: "
         description = only_for + re.sub(r"\b[CMOV]\(([^)]*)\)", r"`\1`", option["description"][0])
         default = DEFAULTS.get(variable.name) or _default(option)
-        if not variable.replaced_by:
-            tables[-1][1].append((f"`{name}`", option["type"], default, description))
+        tables[-1][1].append((f"`{name}`", option["type"], default, description))
     header = ("Variable", "Type", "Default", "Description")
     return {"variables": "\n\n".join(f"### {title}\n\n{table(header, rows)}" for title, rows in tables)}
 

@@ -17,7 +17,13 @@ from antsibull_changelog.rstcheck import check_rst_content
 from tools.changelog import FRAGMENTS, ROOT, WrongVersion, generate, load
 from tools.docs import upgrade_notes
 
-MODULE = 'DOCUMENTATION = """\nmodule: {name}\nshort_description: Test\ndescription: Test\nversion_added: 1.0.0\n"""\n'
+MODULE = '''DOCUMENTATION = """
+module: {name}
+short_description: {summary}
+description: Test
+version_added: 1.0.0
+"""
+'''
 
 
 def write(path: Path, text: str) -> None:
@@ -101,9 +107,9 @@ def test_an_invalid_fragment_or_none_leaves_the_draft(checkout: Path) -> None:
     assert changes(checkout) == {"1.0.0": {"bugfixes": ["first"]}}
 
 
-def test_private_modules_are_not_announced(checkout: Path) -> None:
-    for name in ("etcd_member", "role_step"):
-        write(checkout / f"plugins/modules/{name}.py", MODULE.format(name=name))
+def test_internal_modules_are_not_announced(checkout: Path) -> None:
+    for name, summary in (("etcd_member", "Test"), ("role_step", "'Internal: Test'")):
+        write(checkout / f"plugins/modules/{name}.py", MODULE.format(name=name, summary=summary))
     generate(checkout, final=False)
     assert [module["name"] for module in load(checkout).releases["1.0.0"]["modules"]] == ["etcd_member"]
 

@@ -142,7 +142,7 @@ def _normalize_bundle(source: str, data: bytes) -> str:
         return normalize(data, BUNDLE)
     except PemError as error:
         if data.isascii() and b"-----" not in data:
-            # Text without PEM blocks is returned as it is. etcd_certificate_plan rejects it.
+            # Text without PEM blocks is returned as it is. The certificate plan rejects it.
             return data.decode()
         raise UnusableFiles(f"{source} {error}. Correct it, or restore it from a backup.") from error
 

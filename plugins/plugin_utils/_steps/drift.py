@@ -71,7 +71,7 @@ def _compare_everything(step: Step, run: Run) -> Result:
     if not run.desired["is_foreign"]:
         bundles = _given_ca_bundles(step, run)
         run = check_comparison.with_inspection(run, t.cast(Observed, step.probe(hosts.inspection_call(run))), bundles)
-        verdicts += [verify(run, host_problems(run)), *host_preflight(run, lambda: hosts.settings_problems(run))]
+        verdicts += [verify(run, host_problems(run)), *host_preflight(run)]
     refusals = [verdict for verdict in verdicts if isinstance(verdict, Refusal)]
     obstacles = [f"First solve {refusal.code}: {refusal.message}. " + refusal.next_step for refusal in refusals]
     with step.rendering(run):

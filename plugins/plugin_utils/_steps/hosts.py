@@ -8,7 +8,6 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ...filter.option_problems import option_problems
 from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.refusals.refusal import Refusal
@@ -21,6 +20,7 @@ from ...module_utils._core.role.report.differences import host_differences
 from ...module_utils._core.role.report.evidence import configuration_files, evidence_request
 from ...module_utils._core.role.run import cluster_checks, pending
 from ...module_utils._core.role.run.group import first_host, needs_raft_files
+from ...module_utils._core.role.run.host_prerequisites import settings_warnings
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.role.tls import certificates, signing
 from .. import _leases
@@ -134,11 +134,6 @@ def require_tls(step: Step) -> Result:
     return {}
 
 
-def settings_problems(run: Run) -> list[str]:
-    """Returns the problems that etcd_cluster_settings has with the installed version of etcd."""
-    return option_problems({"etcd_cluster_settings": run.options["settings"]}, run.observed["version"])
-
-
 @reads(EACH_HOST)
 def check(step: Step, is_prepared: bool = False) -> Result:
     """Verifies the cluster's identity, plans the certificates, and checks this host's prerequisites.
@@ -161,7 +156,9 @@ def check(step: Step, is_prepared: bool = False) -> Result:
         protections.check_backup(step, run)
     if run.desired["manages_certificates"]:
         step.calls(*job_checks(run))
-    step.require(cluster_checks.preflight(run, lambda: settings_problems(run)))
+    step.require(cluster_checks.preflight(run))
+    for warning in settings_warnings(run):
+        step.warn(warning)
     if run.operation.deploys and signing.keyless_state(run) and run.host == first_host(run):
         step.warn(signing.signing_note(run))
     checked["dropped_hardening"] = dropped_hardening(run)

@@ -15,6 +15,7 @@ from ...module_utils._core.role.run.host_prerequisites import (
     download_failure,
     host_preflight,
     missing_binary,
+    settings_warnings,
 )
 from .. import _leases
 from .._action import Result
@@ -102,7 +103,9 @@ def host(step: Step, with_directories: bool = True) -> Result:
     installed = run.updated(observed=observed)
     if source == "package":
         step.require(check_packaged_binary(installed))
-    step.require(host_preflight(installed, lambda: hosts.settings_problems(installed)))
+    step.require(host_preflight(installed))
+    for warning in settings_warnings(installed):
+        step.warn(warning)
     return observed
 
 

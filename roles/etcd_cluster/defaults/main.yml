@@ -56,11 +56,9 @@ etcd_cluster_restore_skip_hash_check: false
 etcd_cluster_recover_from: ""
 etcd_cluster_recover_database_only: false
 
-# rotate_certificates: the deprecated names stay undefined, so that their use can be detected
-etcd_cluster_rotate_ca: "{{ etcd_cluster_rotate_authorities | default(false) | string | trim | lower
-  in etcd_cluster__true }}"
-etcd_cluster_keep_old_ca: "{{ etcd_cluster_keep_old_authorities | default(false) | string | trim | lower
-  in etcd_cluster__true }}"
+# rotate_certificates
+etcd_cluster_rotate_ca: false
+etcd_cluster_keep_old_ca: false
 etcd_cluster_pause_rotation: false
 
 # upgrade

@@ -11,10 +11,11 @@ argument_specs:
         and replaces members, and applies new settings. It changes one member at a time and checks quorum first.
         O(etcd_cluster_accept) can override that check.
       - In check mode it prints the plan and changes nothing.
+      - The variables of this entry point also apply to all others, which list only their own.
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
-    options: &options
+    options:
       etcd_cluster_group:
         description:
           - Inventory group of the cluster's hosts.
@@ -563,16 +564,6 @@ argument_specs:
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
-    options: *options
-
-  preview:
-    short_description: Deprecated name of the entry point plan
-    description:
-      - Runs the entry point C(plan), with a deprecation warning.
-    author:
-      - The quorum.etcd founders
-    version_added: 0.1.0
-    options: *options
 
   adopt:
     short_description: Take over a cluster that another tool runs under systemd
@@ -583,7 +574,6 @@ argument_specs:
     author:
       - The quorum.etcd founders
     version_added: 0.2.0
-    options: *options
 
   status:
     short_description: Show the members of the cluster as a table
@@ -594,19 +584,17 @@ argument_specs:
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
-    options: *options
 
   check:
     short_description: Fail if the cluster needs attention
     description:
       - Fails with a list of problems, such as a failed member, quorum loss, an alarm, or a certificate or CA that
-        expires within O(etcd_cluster_renew_before_days). It changes nothing. Playbook C(quorum.etcd.check).
+        expires within C(etcd_cluster_renew_before_days). It changes nothing. Playbook C(quorum.etcd.check).
       - It also works with unreachable hosts and without quorum.
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
-      <<: *options
       etcd_cluster_check_hashes:
         description:
           - Whether to compare digests of the members' keys and values. V(false) compares only the revisions.
@@ -619,7 +607,7 @@ argument_specs:
   backup:
     short_description: Back up the cluster to the controller
     description:
-      - Takes and verifies a snapshot, copies it to O(etcd_cluster_backup_dir), verifies the copy, and deletes old
+      - Takes and verifies a snapshot, copies it to C(etcd_cluster_backup_dir), verifies the copy, and deletes old
         backups. Playbook C(quorum.etcd.backup).
       - It also works with unreachable hosts, and without quorum unless authentication is enabled. Check mode takes no
         backup.
@@ -627,7 +615,6 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
-      <<: *options
       etcd_cluster_rehearse_from:
         description:
           - Existing backup on the controller to test, instead of taking a new one.
@@ -643,7 +630,6 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.2.0
     options:
-      <<: *options
       etcd_cluster_monitoring_dir:
         description:
           - Output directory on the controller. Clusters can share it.
@@ -662,7 +648,6 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
-      <<: *options
       etcd_cluster_members: &members
         description:
           - Names of the members to restart or reboot. An empty list means all.
@@ -679,7 +664,6 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.2.0
     options:
-      <<: *options
       etcd_cluster_members: *members
       etcd_cluster_before_reboot_tasks:
         description:
@@ -705,7 +689,6 @@ argument_specs:
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
-    options: *options
 
   upgrade:
     short_description: Upgrade the members one at a time
@@ -717,11 +700,10 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
-      <<: *options
       etcd_cluster_upgrade_to:
         description:
           - Target etcd version, such as V(3.6.18).
-          - O(etcd_cluster_install_from) must provide exactly this version.
+          - C(etcd_cluster_install_from) must provide exactly this version.
         type: str
         default: "{{ etcd_cluster_version }}"
       etcd_cluster_upgrade_take_snapshots:
@@ -742,11 +724,10 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
-      <<: *options
       etcd_cluster_downgrade_to:
         description:
           - Target etcd version, such as V(3.6.18).
-          - O(etcd_cluster_install_from) must provide exactly this version. Required unless
+          - C(etcd_cluster_install_from) must provide exactly this version. Required unless
             O(etcd_cluster_downgrade_cancel) is set.
         type: str
         default: "{{ etcd_cluster_version }}"
@@ -763,7 +744,7 @@ argument_specs:
       - Creates a new cluster on all hosts of the group from O(etcd_cluster_restore_from), and installs etcd if
         necessary. Playbook C(quorum.etcd.restore).
       - Existing data directories are renamed, never deleted. If a cluster responds or hosts have data,
-        O(etcd_cluster_forget) must name the cluster.
+        C(etcd_cluster_forget) must name the cluster.
       - Nothing changes if the cluster was already restored from this snapshot. Run it again to finish an interrupted
         restore. Check mode only prints the plan.
       - With O(etcd_cluster_restore_keys), it does the same as the entry point C(restore_keys).
@@ -771,7 +752,6 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
-      <<: *options
       etcd_cluster_restore_from: &restore_from
         description:
           - Path of the snapshot on the controller, or else on a host of the group.
@@ -837,7 +817,6 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.6.0
     options:
-      <<: *options
       etcd_cluster_restore_from: *restore_from
       etcd_cluster_restore_until: *restore_until
       etcd_cluster_restore_revision: *restore_revision
@@ -858,7 +837,6 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
-      <<: *options
       etcd_cluster_recover_from:
         description:
           - Member whose data seeds the new cluster. Setting it confirms that you abandon the old cluster.
@@ -883,7 +861,6 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
-      <<: *options
       etcd_cluster_rotate_ca:
         description:
           - Whether to replace the private CAs as well. Every member is restarted twice.
@@ -897,30 +874,21 @@ argument_specs:
       etcd_cluster_pause_rotation:
         description:
           - Whether to stop once both the old and the new CAs are trusted, so that you can distribute the CA bundle to
-            the clients that are not in O(etcd_cluster_clients).
+            the clients that are not in C(etcd_cluster_clients).
         type: bool
         default: false
         version_added: 0.2.0
-      etcd_cluster_rotate_authorities:
-        description:
-          - Deprecated name of O(etcd_cluster_rotate_ca).
-        type: bool
-      etcd_cluster_keep_old_authorities:
-        description:
-          - Deprecated name of O(etcd_cluster_keep_old_ca).
-        type: bool
 
   remove:
     short_description: Remove a member
     description:
       - Removes the member from the cluster, and stops its etcd if its host can be reached. Playbook
         C(quorum.etcd.remove).
-      - The member's data stays on the host unless O(etcd_cluster_wipe_stale_data) is set.
+      - The member's data stays on the host unless C(etcd_cluster_wipe_stale_data) is set.
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
-      <<: *options
       etcd_cluster_member: &member
         description:
           - Name of the member.
@@ -938,7 +906,6 @@ argument_specs:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
-      <<: *options
       etcd_cluster_member: *member
 
   migrate_tls:
@@ -949,15 +916,13 @@ argument_specs:
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
-    options: *options
 
   uninstall:
     short_description: Remove the cluster from its hosts
     description:
       - Takes a backup, stops all members, and removes the units, timers, settings, certificates and binaries that the
-        role has installed. O(etcd_cluster_forget) must name the cluster. Playbook C(quorum.etcd.uninstall).
-      - It keeps the backups and the CAs, and the data unless O(etcd_cluster_wipe_stale_data) is set.
+        role has installed. C(etcd_cluster_forget) must name the cluster. Playbook C(quorum.etcd.uninstall).
+      - It keeps the backups and the CAs, and the data unless C(etcd_cluster_wipe_stale_data) is set.
     author:
       - The quorum.etcd founders
     version_added: 0.2.0
-    options: *options

@@ -3,7 +3,7 @@
 - name: Check the options
   ansible.builtin.import_tasks: phases/options.yml
   vars:
-    etcd_cluster__entry_point: "{{ etcd_cluster__alias | default('plan') }}"
+    etcd_cluster__entry_point: plan
 
 - name: Plan the deployment
   any_errors_fatal: true

@@ -6,9 +6,7 @@
 from __future__ import annotations
 
 import datetime
-import hashlib
 from pathlib import Path
-from typing import Any
 
 import pytest
 import trustme
@@ -103,90 +101,3 @@ def test_a_member_that_serves_a_certificate_that_has_expired_is_found_out():
         assert proof(cluster, **shown).ok
         run = proof(cluster, **shown, ca_cert=str(files.ca))
         assert "the server's certificate has expired" in run.message
-
-
-def pem(ca: trustme.CA) -> str:
-    return ca.cert_pem.bytes().decode()
-
-
-def leaf(ca: trustme.CA) -> str:
-    return ca.issue_cert("n1").cert_chain_pems[0].bytes().decode()
-
-
-FILES = [f"{kind}.{suffix}" for kind in ("server", "peer", "client") for suffix in ("key", "crt")]
-
-
-def found(given: dict[str, str | None] | None = None, **contents: str | None) -> dict[str, Any]:
-    """What etcd_host_info returns of a host with these files; `server` stands for server.crt."""
-    texts = {f"/pki/{name.replace('_', '-')}.crt": text for name, text in contents.items()}
-    return {
-        "host": {"name": "n1", "running": False, "outdated": []},
-        "service": {"marks": {}},
-        "contents": texts,
-        "files": dict.fromkeys((f"/pki/{file}" for file in FILES), "checksum"),
-        "certificates": [
-            {"path": f"/pki/{kind}.crt", "due": "a different certificate was provided", "given": text, "usable": True}
-            for kind, text in (given or {}).items()
-        ],
-        "expiring": [],
-    }
-
-
-def plan(host: dict[str, Any], ca: str, **options: Any) -> Run:
-    return run_main("etcd_certificate_plan", {"ca_certificates": {"ca": ca, "peer-ca": ca}, "hosts": [host], **options})
-
-
-def test_the_plan_reads_real_certificates():
-    old, new = trustme.CA(), trustme.CA()
-    has = {"server": leaf(old), "ca": pem(old), "peer_ca": None}
-    both = plan(found(**has), pem(old) + pem(new), private=False)
-    assert both["hosts"] == [{"name": "n1", "installs_ca": True, "renews": False, "due": True, "has_arrived": False}]
-    assert plan(found({"server": leaf(new)}, **has), pem(new), private=False).refusal == "untrusted_certificate"
-    assert plan(found({"server": leaf(new)}), pem(new), private=False).ok
-    run = plan(found(server="no certificate"), pem(old))
-    assert run.message.startswith("server.crt of n1: it contains no certificate in PEM format")
-
-
-def test_the_plan_names_what_is_due_and_who_proves_it_one_after_the_other():
-    ca = pem(trustme.CA())
-    host = found(ca=ca, peer_ca=ca)
-    host["host"]["running"] = True
-    host["service"]["marks"]["QUORUM_ETCD_TRUST"] = hashlib.sha256((ca + ca).encode()).hexdigest()[:16]
-    host["certificates"] = [{"path": "/pki/peer.crt", "due": "it has expired", "given": None, "usable": True}]
-    host["expiring"] = [{"path": "/pki/ca.crt", "ca": True, "common_name": "orders ca", "days": 3}]
-    run = plan(host, ca)
-    assert run["due"] == [{"name": "n1", "file": "peer.crt", "reason": "it has expired"}]
-    assert (run["renews"], run["rolling"], run["unusable"]) == (["n1"], ["n1"], [])
-    assert run.warnings.startswith("The CA orders ca in ca.crt on n1 expires in 3 days.")
-    host["certificates"][0]["usable"] = False
-    run = plan(host, ca)
-    assert (run["rolling"], run["unusable"]) == ([], ["n1"])
-
-
-def test_a_chain_leads_over_a_ca_between():
-    root = trustme.CA()
-    issued = root.create_child_ca().issue_cert("n1")
-    chain = "".join(one.bytes().decode() for one in issued.cert_chain_pems)
-    assert plan(found({"server": chain}), pem(root), private=False).ok
-    alone = issued.cert_chain_pems[0].bytes().decode()
-    assert plan(found({"server": alone}), pem(root), private=False).refusal == "untrusted_certificate"
-
-
-def test_private_cas_that_a_host_does_not_know_are_refused():
-    ours, other = trustme.CA(), trustme.CA()
-    assert plan(found(ca=pem(ours)), pem(ours)).ok
-    run = plan(found(ca=pem(other)), pem(ours))
-    assert (run.refusal, "etcd_cluster_ca_dir" in run["refusal"]["next_step"]) == ("ca_lost", True)
-
-
-def test_the_restarts_of_a_rotation_are_planned_and_no_others():
-    ca = pem(trustme.CA())
-    host = found(ca=ca, peer_ca=ca)
-    host["host"]["outdated"] = ["ETCD_SNAPSHOT_COUNT"]
-    assert [one["outdated"] for one in plan(host, ca, renew="all")["planned_hosts"]] == [[]]
-    assert [one["outdated"] for one in plan(host, ca, renew="ca")["planned_hosts"]] == [["QUORUM_ETCD_TRUST"]]
-
-
-def test_what_is_no_result_of_etcd_host_info_is_told():
-    run = plan({"host": {"name": "n1"}}, pem(trustme.CA()))
-    assert (run.error, "etcd_host_info" in run.message) == ("server_error", True)

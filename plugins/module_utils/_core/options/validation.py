@@ -9,7 +9,7 @@ import typing as t
 
 from ..config import settings
 from ..output.masking import is_masked
-from . import deprecated_names, parser, unit_settings
+from . import parser, unit_settings
 from .converters import QUOTE_IT
 from .relations import RELATIONS
 from .variables import PREFIX, VARIABLES
@@ -40,13 +40,6 @@ def secret_problems(secrets: t.Mapping[str, t.Any], options: t.Mapping[str, t.An
     return tuple(messages)
 
 
-def problems(options: t.Mapping[str, t.Any], release: str = "") -> tuple[str, ...]:
-    """Parses raw role variables, and returns their problems. `release` is the running or target etcd version."""
-    options = {"etcd_cluster_version": "", **options}
-    parsed = parser.parse(options, lambda name, _parsed: options[name])
-    return typed_problems({**options, **parsed.values}, parsed.errors, release)
-
-
 def typed_problems(options: t.Mapping[str, t.Any], errors: t.Mapping[str, str], release: str = "") -> tuple[str, ...]:
     """Returns the problems of parsed role variables, together with the `errors` of those that could not be parsed."""
     by_variable = {name: _variable_problems(name, value) for name, value in options.items() if name not in errors}
@@ -60,7 +53,6 @@ def typed_problems(options: t.Mapping[str, t.Any], errors: t.Mapping[str, str], 
         if invalid.isdisjoint(_default_sources(name)):
             messages += variable_messages
     messages += _relation_problems(valid_options, invalid)
-    messages += deprecated_names.conflicts(valid_options)
     messages += _settings_problems(options, valid_options, release)
     return tuple(messages)
 

@@ -84,8 +84,6 @@ class Variable(t.NamedTuple):
     needs_item: bool = False
     # The variables from which the default is derived. If one of them is invalid, only that one is reported.
     derived_from: tuple[str, ...] = ()
-    # The current name, if `name` is deprecated.
-    replaced_by: str = ""
     # Set for a secret, which is not parsed, so that no task result contains it.
     secret: Secret | None = None
     # Whether the variable concerns only one run or one controller, so that the hosts do not record that it was set.
@@ -110,9 +108,7 @@ _DECLARED = (
     Variable("compact", boolean, use=Use.MAINTAIN),
     Variable("check_hashes", types.boolean_or_auto, use=Use.CHECK, per_run=True),
     Variable("downgrade_cancel", boolean, per_run=True),
-    Variable("rotate_authorities", boolean, replaced_by="rotate_ca", per_run=True),
     Variable("rotate_ca", boolean, per_run=True),
-    Variable("keep_old_authorities", boolean, replaced_by="keep_old_ca", per_run=True),
     Variable("keep_old_ca", boolean, per_run=True),
     Variable("upgrade_take_snapshots", boolean, per_run=True),
     Variable("hold_packages", boolean),

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The results of etcd_ca_info, etcd_certificate_plan and member_certificates."""
+"""The results of etcd_ca_info and member_certificates, and the certificate plan."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class HostCertificatesData(t.TypedDict):
 
 
 class CertificatePlanData(t.TypedDict):
-    """The certificates and CA bundles to replace on all members, as etcd_certificate_plan returns them."""
+    """The certificates and CA bundles to replace on all members."""
 
     hosts: list[HostCertificatesData]
     renews: list[str]

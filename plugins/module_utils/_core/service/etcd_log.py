@@ -183,20 +183,13 @@ def _is_of_later_process(entry: _Entry, fatal: _Entry) -> bool:
     return shows_process and elapsed > _SLOW_EXIT_SECONDS
 
 
-def complaints(lines: t.Sequence[str]) -> list[str]:
-    """Returns etcd's panics, errors and warnings, without routine ones. Each is listed once, where it last occurs."""
-    return _distinct_complaints(_parse_lines(_undated(lines)))
-
-
 def current_complaints(lines: t.Sequence[Line]) -> list[str]:
-    """Returns the distinct panics, errors and warnings of the latest etcd process, without routine ones."""
+    """Returns the panics, errors and warnings of the latest etcd process, without routine ones.
+
+    Each is listed once, where it last occurs.
+    """
     _previous, latest = _last_attempts(lines)
-    return _distinct_complaints(latest)
-
-
-def _distinct_complaints(entries: t.Sequence[_Entry]) -> list[str]:
-    """Returns the text of each entry that reports a problem once, in the order of their last occurrences."""
-    latest_first = dict.fromkeys(entry.text for entry in reversed(entries) if entry.is_complaint)
+    latest_first = dict.fromkeys(entry.text for entry in reversed(latest) if entry.is_complaint)
     return list(reversed(latest_first))
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An inventory and a command line from the time when the default address was that of the default route."""
+"""An inventory from the time when the default address was that of the default route."""
 
 from __future__ import annotations
 
@@ -54,8 +54,7 @@ def site(engine, management_network, tmp_path):
         yield made
 
 
-@pytest.mark.deprecated_names
-def test_members_keep_their_addresses_through_a_migration_and_a_rotation_with_deprecated_variables(site):
+def test_members_keep_their_addresses_through_a_migration_and_a_rotation(site):
     site.play("deploy", address=DEFAULT_ROUTE, tls=False, allow_plaintext=True)
     urls = {(host, line.replace("http:", "https:")) for host, line in site.lines(URLS)}
 
@@ -72,9 +71,9 @@ def test_members_keep_their_addresses_through_a_migration_and_a_rotation_with_de
 
     ca = site.folder / "etcd-ca" / "etcd" / "ca.crt"
     old_ca = ca.read_text()
-    site.play("rotate_certificates", rotate_authorities=True, keep_old_authorities=True)
+    site.play("rotate_certificates", rotate_ca=True, keep_old_ca=True)
     assert set(site.on_all("grep -c BEGIN /etc/etcd/pki/ca.crt").values()) == {"2"}
-    site.play("rotate_certificates", rotate_authorities=True)
+    site.play("rotate_certificates", rotate_ca=True)
     assert ca.read_text() != old_ca
     assert set(site.on_all("cat /etc/etcd/pki/ca.crt").values()) == {ca.read_text().strip()}
     assert not site.lines(CERTIFICATES) & certificates

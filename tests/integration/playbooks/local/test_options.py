@@ -48,7 +48,6 @@ def play(folder, host, tasks, *arguments, exit_code=0):
     return done.stdout
 
 
-@pytest.mark.deprecated_names
 def test_two_uses_of_the_role_get_their_own_typed_values_and_show_no_secret(tmp_path):
     vaulted = VaultLib().encrypt(PASSWORD, VaultSecret(b"key")).decode()
     (tmp_path / "key").write_text("key")
@@ -64,7 +63,7 @@ def test_two_uses_of_the_role_get_their_own_typed_values_and_show_no_secret(tmp_
         {"assert": {"that": f"etcd_cluster__root_password | length == {len(PASSWORD)}"}},
     ]
     extra = "etcd_cluster_members=a,b etcd_cluster_peer_port=' 80' etcd_cluster_backup_dir=b etcd_cluster_waldir=/x"
-    host = "etcd_cluster_tls=y etcd_cluster_keep_old_authorities=y etcd_cluster_monitoring_dir=~/m"
+    host = "etcd_cluster_tls=y etcd_cluster_keep_old_ca=y etcd_cluster_monitoring_dir=~/m"
     ports = " ".join(f"{name}={port}" for name, port in LOCAL_PORTS.items())
     output = play(tmp_path, f"{host} {ports}", tasks, "-e", extra, "-e@vars.yml", "--vault-password-file=key")
     first, second = (json.loads((tmp_path / name).read_text()) for name in ("first", "second"))
@@ -108,12 +107,13 @@ def test_monitor_needs_neither_the_host_nor_the_variables_of_a_deploy(tmp_path, 
 
 
 @pytest.mark.etcd(size=2)
-def test_the_action_parses_variables_outside_the_role(etcd_cluster, tmp_path):
+def test_no_etcd_with_another_data_directory_is_discovered(etcd_cluster, tmp_path):
     """Without the role's default ports, only the data directory rules out the other etcd processes of this machine."""
     variables = {
         "etcd_cluster_tls": "y",
         "etcd_cluster_data_dir": str(tmp_path / "data"),
         "etcd_cluster_root_password": "",
+        "etcd_cluster_previous_root_password": "",
         "etcd_cluster_ca_passphrase": "",
     }
     tasks = [
@@ -124,3 +124,11 @@ def test_the_action_parses_variables_outside_the_role(etcd_cluster, tmp_path):
     options = json.loads((tmp_path / "options").read_text())
     assert options["tls"] is True
     assert options["instance"] == {}
+
+
+def test_an_unknown_variable_that_would_keep_the_old_cas_stops_a_rotation(tmp_path):
+    host = "etcd_cluster_address=127.0.0.1 etcd_cluster_rotate_ca=true etcd_cluster_keep_old_authorities=true"
+    ports = " ".join(f"{name}={port}" for name, port in LOCAL_PORTS.items())
+    output = play(tmp_path, f"{host} {ports}", [parse("options", "rotate_certificates")], exit_code=2)
+    assert "misspelled_variable" in output
+    assert not (tmp_path / "options").exists()

@@ -104,13 +104,13 @@ def check_reachable_hosts(run: Run) -> t.Iterator[Refusal]:
     )
 
 
-def preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> list[Refusal]:
+def preflight(run: Run) -> list[Refusal]:
     """Returns the refusals that this host reports before the plan: those of the cluster, or else its own."""
     problems = list(cluster_preflight(run))
     if problems:
         # The first host reports the problems of the cluster. Those of the hosts may only be their consequences.
         return problems if run.host == first_host(run) else []
-    return list(host_preflight(run, settings_problems))
+    return list(host_preflight(run))
 
 
 def cluster_preflight(run: Run) -> t.Iterator[Refusal]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ...config import settings
 from ...config.architecture import UNSUPPORTED_ARCH
 from ...config.environment import environment_of
 from ...discovery.renewal import renewal_advice, required_expired_files
@@ -49,11 +50,8 @@ def check_client_certificate(host: str, options: Options) -> t.Iterator[Refusal]
         yield Refusal(codes.UNUSABLE_CERTIFICATE, message, step)
 
 
-def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.Iterator[Refusal]:
-    """Yields the reasons why this host's unit, settings, address, binaries or certificates prevent the run.
-
-    `settings_problems` checks etcd_cluster_settings against the installed version.
-    """
+def host_preflight(run: Run) -> t.Iterator[Refusal]:
+    """Yields the reasons why this host's unit, settings, address, binaries or certificates prevent the run."""
     observed = run.observed
     yield from _check_unit_file(run)
     if run.desired["is_foreign"]:
@@ -67,9 +65,9 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
         yield from check_own_address(run)
     if run.operation.installs:
         yield from check_source(run)
-    # etcd silently ignores unknown settings. A version change has checked them against its target.
-    if run.options["settings"] and observed["version"] and not run.desired["version"]:
-        yield from invalid_variables(settings_problems())
+    # etcd silently ignores unknown settings.
+    if _keeps_installed_version(run):
+        yield from invalid_variables(settings.problems(run.options["settings"], observed["version"] or ""))
     if run.desired["manages_certificates"] or not observed["host"]["running"]:
         return
     # Open connections outlive their certificates.
@@ -82,6 +80,18 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
                 "Run quorum.etcd.deploy to replace it. With etcd_cluster_certificates=given, provide a new "
                 "certificate first.",
             )
+
+
+def settings_warnings(run: Run) -> tuple[str, ...]:
+    """Returns warnings about settings that the installed version of etcd has deprecated."""
+    if not _keeps_installed_version(run):
+        return ()
+    return settings.deprecations(run.options["settings"], run.observed["version"] or "")
+
+
+def _keeps_installed_version(run: Run) -> bool:
+    """Returns whether the role's settings are for the installed etcd. A version change checks them for its target."""
+    return bool(run.observed["version"]) and not (run.desired["version"] or run.desired["is_foreign"])
 
 
 def _check_unit_file(run: Run) -> t.Iterator[Refusal]:

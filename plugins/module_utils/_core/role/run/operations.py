@@ -255,8 +255,8 @@ _ALL = (
     *(DEPLOY, PLAN, ADOPT, MIGRATE_TLS, REPLACE, STATUS, CHECK, BACKUP, MAINTAIN, REBOOT, MONITOR),
     *(RESTART, REMOVE, RESTORE, RESTORE_KEYS, RECOVER, UPGRADE, DOWNGRADE, ROTATE_CERTIFICATES, UNINSTALL),
 )
-# By entry point, including the deprecated `preview`.
-OPERATIONS: t.Mapping[str, Operation] = {**{operation.name: operation for operation in _ALL}, "preview": PLAN}
+# By entry point.
+OPERATIONS: t.Mapping[str, Operation] = {operation.name: operation for operation in _ALL}
 
 
 def operation_of(options: Options) -> Operation:

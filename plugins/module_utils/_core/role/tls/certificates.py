@@ -24,7 +24,7 @@ from .signing import keeps_installed_cas, lacks_keys
 
 CA_BY_KIND = {"server": "ca", "peer": "peer-ca", "client": "ca"}
 _Urls = t.Literal["peer_urls", "client_urls"]
-# The results of etcd_ca_info and etcd_certificate_plan if the role does not manage TLS.
+# The result of etcd_ca_info and the certificate plan if the role does not manage TLS.
 NO_CA: Ca = {
     "exists": False, "stage": "", "trust_mark": "", "exposed": [], "problems": [], "access": {},
     "creation_problems": [], "usable": [],

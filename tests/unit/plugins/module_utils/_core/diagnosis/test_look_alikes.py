@@ -13,7 +13,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evid
     evidence_request,
     query_options,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log import complaints, exit_reason
+from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log import (
+    Line,
+    current_complaints,
+    exit_reason,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -220,7 +224,8 @@ def test_no_inventory_limit_or_old_log_discards_anything_in_a_healthy_cluster(
     for host, (old, restart) in logs.items():
         lines = [line for log in old for line in ("Starting etcd...", *log, *restart)]
         lines += ["Starting etcd...", "Started etcd."]
-        incident.evidence(host, exit_reason=exit_reason(lines), complaints=complaints(lines))
+        complaints = current_complaints([Line(0.0, line) for line in lines])
+        incident.evidence(host, exit_reason=exit_reason(lines), complaints=complaints)
     for name in ("wal_dir", "data_dir"):
         for host in changes[name]:
             incident.other_directory(host, name)

@@ -8,9 +8,12 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser import TYPES
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser import TYPES, parse
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.relations import RELATIONS
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.validation import problems, secret_problems
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.validation import (
+    secret_problems,
+    typed_problems,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -43,6 +46,14 @@ VALID = {
     "etcd_cluster_certificate_days": 365,
     "etcd_cluster_renew_before_days": 30,
 }
+
+
+def problems(options, release=""):
+    """Parses raw variables, and returns their problems."""
+    options = {"etcd_cluster_version": "", **options}
+    parsed = parse(options, lambda name, _parsed: options[name])
+    return typed_problems({**options, **parsed.values}, parsed.errors, release)
+
 
 # Variable, value and expected message fragment ("" if the value is valid).
 VALUES = [

@@ -41,8 +41,6 @@ DOCUMENTED = [
     (cluster.Defragmented, "etcd_alarm.defragmented"),
     (cluster.Defragmented, "etcd_defrag.defragmented"),
     (certificates.Ca, "etcd_ca_info"),
-    (certificates.CertificatePlanData, "etcd_certificate_plan"),
-    (certificates.HostCertificatesData, "etcd_certificate_plan.hosts"),
     (certificates.Issued, "member_certificates"),
     (clients.ClientState, "client_files"),
     (cluster.Added, "etcd_member"),
@@ -90,6 +88,8 @@ DOCUMENTED = [
 DISCOVERY = "module_utils/_module/member_discovery_info.py"
 # The records whose keys no RETURN lists, with the files that build them.
 UNDOCUMENTED = [
+    (certificates.CertificatePlanData, ["module_utils/_module/certificate_plan.py"]),
+    (certificates.HostCertificatesData, ["module_utils/_module/certificate_plan.py"]),
     (clients.ClientData, ["module_utils/_core/options/clients.py"]),
     (clients.ProcessData, ["module_utils/_core/config/client_processes.py"]),
     (cluster.MemberIdentity, ["module_utils/_core/output/report.py"]),
@@ -178,7 +178,7 @@ def test_record_has_only_keys_that_are_written(record, paths):
 
 def test_variables_are_those_of_the_role():
     specs = load_yaml((ROOT / "roles/etcd_cluster/meta/argument_specs.yml").read_text())["argument_specs"]
-    known = {name.removeprefix("etcd_cluster_") for spec in specs.values() for name in spec["options"]}
+    known = {name.removeprefix("etcd_cluster_") for spec in specs.values() for name in spec.get("options", {})}
     assert set(annotations(options.Variables)) <= known
 
 
@@ -193,7 +193,7 @@ def test_steps_write_the_keys_of_their_results():
         for folder in ("plugin_utils/_steps", "module_utils/_core/role")
         for path in (ROOT / "plugins" / folder).rglob("*.py")
     ]
-    paths.append("module_utils/_module/etcd_certificate_plan.py")
+    paths.append("module_utils/_module/certificate_plan.py")
     records = [one for one in vars(steps).values() if t.is_typeddict(one) and one.__module__ == steps.__name__]
     inherited = {*annotations(cluster.PlanData), *annotations(cluster.StatusData), "results"}
     assert {key for record in records for key in annotations(record)} - inherited <= written_keys(paths)

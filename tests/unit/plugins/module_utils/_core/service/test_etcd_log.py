@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log import (
-    complaints,
+    Line,
+    current_complaints,
     failure_cause,
     last_rejection,
 )
@@ -40,6 +41,10 @@ FROM_SYSTEMD = {
 
 def log(name):
     return (Path(__file__).parent / "etcd_logs" / f"{name}.txt").read_text().splitlines()
+
+
+def complaints(lines):
+    return current_complaints([Line(0.0, line) for line in lines])
 
 
 @pytest.mark.parametrize(("name", "cause"), {**FROM_ETCD, **FROM_SYSTEMD}.items())
@@ -90,3 +95,13 @@ def test_a_start_that_is_reported_after_the_exit_is_no_new_attempt(ending):
     lines = ["Starting etcd.service...", removed, f"etcd.service: {ending}", "Started etcd.service."]
     assert failure_cause(lines) == removed
     assert failure_cause([*lines, "Started etcd.service."]) == ""
+
+
+def test_a_repeated_complaint_is_listed_where_it_last_occurs():
+    lines = [f'{{"level": "warn", "msg": "{text}"}}' for text in ("first", "second", "first")]
+    assert complaints(lines) == ["second", "first"]
+
+
+@pytest.mark.parametrize("line", ["{", "[]", "3", "{}", '{"level": "fatal"}'])
+def test_an_unrecognized_line_is_no_complaint(line):
+    assert complaints([line]) == []

@@ -242,9 +242,7 @@ ROWS = {
         to.BACKUP_JOB.gets("connection.validate_certs", False),
     ),
     "rotate_ca": ("yes", to.ROTATION.gets("switch_ca", True)),
-    "rotate_authorities": ("yes", to.ROTATION.gets("switch_ca", True)),
     "keep_old_ca": ("yes", to.CA_ROTATION.gets("replace_ca", False)),
-    "keep_old_authorities": ("yes", to.CA_ROTATION.gets("replace_ca", False)),
     "pause_rotation": ("yes", to.CA_ROTATION.gets("switch_ca", False)),
     # Authentication and clients
     "root_password": (

@@ -91,7 +91,7 @@ def test_the_password_stays_on_the_host_unless_it_is_given():
 def test_a_missing_client_certificate_matters_where_it_is_needed():
     run = Run("restart").discover(instance()).discover(instance(**NO_CLIENT), "h1")
     assert (group.query_host(run.context()), list(cluster_checks.check_reachable_hosts(run.context()))) == ("h2", [])
-    assert [len(list(host_prerequisites.host_preflight(run.context(host), list))) for host in HOSTS] == [1, 0, 0]
+    assert [len(list(host_prerequisites.host_preflight(run.context(host)))) for host in HOSTS] == [1, 0, 0]
     assert [one["certificate"] for one in handshake_checks(run.context())] == ["/ssl/member.cert"]
     assert list(cluster_checks.check_reachable_hosts(run.discover(instance(**NO_CLIENT)).context()))
 
@@ -99,7 +99,7 @@ def test_a_missing_client_certificate_matters_where_it_is_needed():
 def test_a_member_needs_its_binary_and_valid_certificates():
     run = Run("restore").discover(instance())
     run.observed().update(version=None, expiring=[{"path": "/c", "days": days, "ca": False} for days in (-1, 3)])
-    assert len(list(host_prerequisites.host_preflight(run.context(), list))) == 2
+    assert len(list(host_prerequisites.host_preflight(run.context()))) == 2
 
 
 def test_a_partly_adopted_group_is_not_restarted():
@@ -161,7 +161,7 @@ def test_no_cluster_is_created_beside_other_data(accept, expected):
 def test_a_member_that_is_taken_over_keeps_its_cas(old, new, expected):
     run = Run().discover(instance(cas=cas(text=old)))
     run.ca["bundles"] = {"ca": new, "peer-ca": new}
-    assert set(codes(host_prerequisites.host_preflight(run.context(), list))) == expected
+    assert set(codes(host_prerequisites.host_preflight(run.context()))) == expected
 
 
 def without_cas(found):

@@ -172,7 +172,7 @@ def test_a_mask_is_refused_unless_it_is_the_roles_or_the_member_is_not_selected(
 def test_a_running_member_without_a_unit_file_needs_a_deployment(entry_point, problems):
     run = Run(entry_point)
     run.observed()["service"]["known"] = False
-    assert len(list(host_preflight(run.context(), list))) == problems
+    assert len(list(host_preflight(run.context()))) == problems
 
 
 @pytest.mark.parametrize(

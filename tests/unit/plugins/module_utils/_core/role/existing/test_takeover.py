@@ -131,7 +131,7 @@ def test_what_the_new_unit_lacks_is_refused_unless_it_is_harmless(taken_over, is
 def test_a_ca_is_dropped_from_the_bundle_only_with_that_consent(accept, codes):
     run = Run(accept=accept).discover(instance(cas=cas(text=pem("A", "B"))))
     run.ca["bundles"] = {"ca": pem("A"), "peer-ca": pem("A")}
-    assert {refusal.code for refusal in host_prerequisites.host_preflight(run.context(), list)} == codes
+    assert {refusal.code for refusal in host_prerequisites.host_preflight(run.context())} == codes
 
 
 def test_the_plan_lists_what_changes_goes_and_stays():
@@ -160,9 +160,9 @@ def test_the_plan_lists_what_changes_goes_and_stays():
 )
 def test_a_deployment_is_refused_if_its_settings_would_not_apply(name, value, is_refused):
     own = {"overrides": [["/a.conf", name, value]], "trusted": {}}
-    found = [one.code for one in host_prerequisites.host_preflight(Run(own=own).context(), list)]
+    found = [one.code for one in host_prerequisites.host_preflight(Run(own=own).context())]
     assert found == (["settings_overridden"] if is_refused else [])
-    assert list(host_prerequisites.host_preflight(Run("restart", own=own).context(), list)) == []
+    assert list(host_prerequisites.host_preflight(Run("restart", own=own).context())) == []
 
 
 def test_a_value_that_only_half_of_the_hosts_have_is_not_saved_for_the_group():

@@ -83,6 +83,23 @@ def test_a_limit_counts_only_where_data_is_discarded(entry_point, name, options,
 
 
 @pytest.mark.parametrize(
+    ("entry_point", "name", "rotate_ca", "expected"),
+    [
+        ("rotate_certificates", "keep_old_authorities", True, True),
+        ("rotate_certificates", "keep_old_cas", True, True),
+        ("rotate_certificates", "pause_rotaton", True, True),
+        ("rotate_certificates", "rotate_authorities", False, True),
+        ("rotate_certificates", "rotate_cas", False, True),
+        ("rotate_certificates", "rotate_authorities", True, False),
+        ("rotate_certificates", "keep_old_authorities", False, False),
+        ("main", "keep_old_authorities", True, False),
+    ],
+)
+def test_an_unknown_name_cannot_change_which_cas_a_rotation_keeps(entry_point, name, rotate_ca, expected):
+    assert is_refused(entry_point, f"etcd_cluster_{name}", rotate_ca=rotate_ca) == expected
+
+
+@pytest.mark.parametrize(
     ("entry_point", "name", "options", "expected"),
     [
         ("main", "backup_recipient", {}, True),

@@ -60,15 +60,15 @@ def test_one_reachable_host_is_enough():
 
 def test_only_the_first_host_reports_a_problem_of_the_cluster():
     run = Run("restart", members=["unknown"], settings={"a": 1})
-    assert [len(cluster_checks.preflight(run.context(host), lambda: ["own"])) for host in HOSTS] == [1, 0, 0]
+    assert [len(cluster_checks.preflight(run.context(host))) for host in HOSTS] == [1, 0, 0]
 
 
 def test_restart_refuses_an_expired_ca_and_unknown_members():
     run = Run("restart", members=["n1"])
-    assert check(cluster_checks.preflight, run, list) == ""
+    assert check(cluster_checks.preflight, run) == ""
     run.certificates["ca_causes"] = ["A CA has expired."]
-    assert check(cluster_checks.preflight, run, list) == f"unusable_certificate: A CA has expired. {ROTATE_FIRST}"
-    assert_names(check(cluster_checks.preflight, Run("restart", members=["h1"]), list), "h1", "invalid_variable")
+    assert check(cluster_checks.preflight, run) == f"unusable_certificate: A CA has expired. {ROTATE_FIRST}"
+    assert_names(check(cluster_checks.preflight, Run("restart", members=["h1"])), "h1", "invalid_variable")
 
 
 def test_a_migration_needs_started_members():
@@ -186,9 +186,18 @@ def test_every_host_ends_with_a_healthy_voting_member(status, word):
 
 
 def test_a_version_change_checks_the_settings_only_against_its_target():
-    options, problems = {"settings": {"max-learners": 2}, "upgrade_to": "3.7.3"}, lambda: ["unknown"]
-    assert_names(check(host_prerequisites.host_preflight, Run(**options), problems), "unknown", "invalid_variable")
-    assert check(host_prerequisites.host_preflight, Run("upgrade", **options), problems) == ""
+    options = {"settings": {"unknown": 2}, "upgrade_to": "3.7.3"}
+    assert_names(check(host_prerequisites.host_preflight, Run(**options)), "unknown", "invalid_variable")
+    assert check(host_prerequisites.host_preflight, Run("upgrade", **options)) == ""
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "version", "count"), [("main", "3.6.16", 1), ("main", None, 0), ("upgrade", "3.6.16", 0)]
+)
+def test_settings_that_the_installed_version_has_deprecated_cause_a_warning(entry_point, version, count):
+    run = Run(entry_point, settings={"max-snapshots": 2}, upgrade_to="3.7.3")
+    run.of["h1"]["observed"]["version"] = version
+    assert len(host_prerequisites.settings_warnings(run.context("h1"))) == count
 
 
 @pytest.mark.parametrize(
@@ -204,7 +213,7 @@ def test_a_member_is_not_restarted_with_an_unusable_certificate(entry_point, nam
     run = Run(entry_point)
     run.observed()["certificates"] = [{"path": f"{PKI}/{name}.crt", "usable": False}]
     run.observed()["files"][f"{PKI}/{name}.crt"] = checksum
-    assert_names(check(host_prerequisites.host_preflight, run, list), word, "unusable_certificate")
+    assert_names(check(host_prerequisites.host_preflight, run), word, "unusable_certificate")
 
 
 @pytest.mark.parametrize(("version", "word"), [("3.7.3+vendor", ""), ("3.7.2", "3.7.2"), (None, "/new/etcd")])
@@ -220,7 +229,7 @@ def test_binary_version(version, word):
 def test_a_member_without_a_unit_file_is_not_restarted(is_foreign, code, word):
     run = Run("restart").discover(instance()) if is_foreign else Run("restart")
     run.observed()["service"]["known"] = False
-    assert_names(check(host_prerequisites.host_preflight, run, list), word, code)
+    assert_names(check(host_prerequisites.host_preflight, run), word, code)
 
 
 def test_disk_space():

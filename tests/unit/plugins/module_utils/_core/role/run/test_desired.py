@@ -22,7 +22,6 @@ def desired(entry_point="main", check_mode=False, **options):
         ("main", {}, False),
         ("main", {"check_mode": True}, True),
         ("plan", {}, True),
-        ("preview", {}, True),
         ("status", {}, True),
         ("recover", {}, True),
         ("recover", {"recover_from": "n1"}, False),

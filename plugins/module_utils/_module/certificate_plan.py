@@ -1,20 +1,19 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd_certificate_plan: plans certificate renewals and CA changes."""
+"""Plans certificate renewals and CA changes from the results of etcd_host_info."""
 
 from __future__ import annotations
 
 import contextlib
 import functools
-import time
 import typing as t
 
 from .._client import errors
 from .._client.errors import EtcdError
 from .._core.refusals.refusal import Refusal
 from .._core.state.hosts import DATA
-from .._core.tls.ca_state import CA_OF, CA_PATHS, LEAF_FILES, given_cas, private_cas
+from .._core.tls.ca_state import CA_OF, LEAF_FILES, given_cas, private_cas
 from .._core.tls.certificate_plan import CertificatePlan, HostCertificates, RenewalIntent
 from .._core.tls.certificates import ROTATE_FIRST, plan_certificates
 from .._core.tls.expiry import expiring_on
@@ -26,19 +25,17 @@ from .._operations.host.file_facts import to_signed
 from .results import Result
 
 
-def plan_for_hosts(params: t.Mapping[str, t.Any], now: float | None = None) -> Result:
-    """Returns which hosts need new certificates or CA bundles, as the module's result. Raises Refused, EtcdError."""
+def plan_for_hosts(params: t.Mapping[str, t.Any], now: float) -> Result:
+    """Returns which hosts need new certificates or CA bundles. Raises Refused, EtcdError."""
     certificates = params["ca_certificates"]
-    # Only the role knows which CAs can sign.
-    usable_ca_names = params.get("usable", CA_PATHS)
     if params["private"]:
-        ca_state = private_cas(certificates, params["elsewhere"], usable_ca_names)
+        ca_state = private_cas(certificates, params["elsewhere"], params["usable"])
     else:
         ca_state = given_cas(certificates)
     hosts = [_parse_host(host_info) for host_info in params["hosts"]]
     intent = RenewalIntent(params["private"], params["renew"], params["keep_old_ca"], params["pause"])
     chain_reader = functools.partial(_read_intact_chain, intent.is_private)
-    plan = plan_certificates(ca_state, hosts, intent, chain_reader, now or time.time())
+    plan = plan_certificates(ca_state, hosts, intent, chain_reader, now)
     if isinstance(plan, Refusal):
         raise Refused(plan)
     return {"changed": False, "stage": ca_state.stage, **_plan_data(plan, hosts, params["hosts"])}
@@ -83,27 +80,22 @@ def _plan_data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], host_
 
 
 def _parse_host(host_info: t.Mapping[str, t.Any]) -> HostCertificates:
-    """Parses a result of etcd_host_info. Raises EtcdError for any other input."""
-    try:
-        contents = {_file_name(path): text for path, text in host_info["contents"].items() if text is not None}
-        existing_files = {_file_name(path) for path, checksum in host_info["files"].items() if checksum is not None}
-        return HostCertificates(
-            name=host_info["host"]["name"],
-            is_running=host_info["host"]["running"],
-            mark=host_info["service"]["marks"].get("QUORUM_ETCD_TRUST", ""),
-            outdated=tuple(host_info["host"]["outdated"]),
-            files=contents,
-            missing=tuple(file for file in LEAF_FILES if file not in existing_files),
-            due={_certificate_kind(cert["path"]): cert["due"] for cert in host_info["certificates"] if cert["due"]},
-            given={_file_name(cert["path"]): cert["given"] for cert in host_info["certificates"] if cert["given"]},
-            unusable=tuple(_certificate_kind(cert["path"]) for cert in host_info["certificates"] if not cert["usable"]),
-            expiring=tuple(expiring_on(host_info)),
-            starts_at_boot=host_info["service"].get("enabled", False)
-            and host_info["host"]["data_dir"]["state"] == DATA,
-        )
-    except (AttributeError, KeyError, TypeError) as problem:
-        message = f"an item of hosts is not a result of etcd_host_info: {problem!r} is missing or has the wrong type"
-        raise EtcdError(errors.SERVER_ERROR, message, next_step="Pass the registered results unchanged.") from problem
+    """Parses a result of etcd_host_info."""
+    contents = {_file_name(path): text for path, text in host_info["contents"].items() if text is not None}
+    existing_files = {_file_name(path) for path, checksum in host_info["files"].items() if checksum is not None}
+    return HostCertificates(
+        name=host_info["host"]["name"],
+        is_running=host_info["host"]["running"],
+        mark=host_info["service"]["marks"].get("QUORUM_ETCD_TRUST", ""),
+        outdated=tuple(host_info["host"]["outdated"]),
+        files=contents,
+        missing=tuple(file for file in LEAF_FILES if file not in existing_files),
+        due={_certificate_kind(cert["path"]): cert["due"] for cert in host_info["certificates"] if cert["due"]},
+        given={_file_name(cert["path"]): cert["given"] for cert in host_info["certificates"] if cert["given"]},
+        unusable=tuple(_certificate_kind(cert["path"]) for cert in host_info["certificates"] if not cert["usable"]),
+        expiring=tuple(expiring_on(host_info)),
+        starts_at_boot=host_info["service"].get("enabled", False) and host_info["host"]["data_dir"]["state"] == DATA,
+    )
 
 
 def _file_name(path: str) -> str:
