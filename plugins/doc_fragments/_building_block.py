@@ -9,6 +9,6 @@ class ModuleDocFragment:
     DOCUMENTATION = r"""
 options: {}
 notes:
-  - This plugin is internal to the P(quorum.etcd.etcd_cluster#role) role. Use the role or its playbooks instead.
-    Existing playbooks that call it keep working, because only a major release can remove it.
+  - This plugin is internal to the P(quorum.etcd.etcd_cluster#role) role, and can change or disappear in any release.
+    Use the role or its playbooks instead.
 """
