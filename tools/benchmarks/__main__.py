@@ -40,7 +40,7 @@ BENCHMARKS = (
 RELEASES = releases.TESTED_MINORS[-1:]
 ROW_NAMES = {
     "role": tuple(row.name for row in ROWS),
-    "restore": backup_rows.BASELINE_ROWS,
+    "restore": backup_rows.RESTORE_ROWS,
     "backups": backup_rows.NAMES,
 }
 
@@ -102,14 +102,14 @@ def _role(rounds: int, arguments: argparse.Namespace) -> list[Target]:
 def _checks(rounds: int, arguments: argparse.Namespace) -> list[Target]:
     from . import checks
 
-    return checks.measure(rounds, max(arguments.size or [checks.SIZE]), arguments.baseline or checks.BASELINE)
+    return checks.measure(rounds, max(arguments.size or [checks.SIZE]), arguments.baseline)
 
 
 def _restore(rounds: int, arguments: argparse.Namespace) -> list[Target]:
-    from . import restore, restore_baseline
+    from . import restore, restore_kinds
 
-    if arguments.baseline:
-        return restore_baseline.compare(arguments.baseline, rounds, arguments.size or (), arguments.only)
+    if arguments.baseline or set(arguments.only) & set(backup_rows.RESTORE_ROWS):
+        return restore_kinds.measure(arguments.baseline, rounds, arguments.size or (), arguments.only)
     return restore.measure(rounds, arguments.size or snapshot.SIZES, arguments.profile)
 
 
@@ -190,8 +190,6 @@ def _arguments() -> argparse.Namespace:
     for name in arguments.only:
         if name not in rows:
             parser.error(f"--only: {name!r} is not a row of these benchmarks, which have {', '.join(rows) or 'none'}")
-        if name in backup_rows.BASELINE_ROWS and not arguments.baseline:
-            parser.error(f"--only: the row {name!r} needs --baseline")
     return arguments
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts of the benchmarks `backups` and `restore --baseline` that `--only` selects."""
+"""The parts of the benchmarks `backups` and `restore` that `--only` selects."""
 
 from __future__ import annotations
 
@@ -20,4 +20,4 @@ NAMES = (WAL_GROWTH, KEY_GROWTH, ONE_HOST, HISTORY, UNDO, *UNDO_ROWS)
 WHOLE = "whole"
 REPLAY = "replay"
 INCREMENTS = "increments"
-BASELINE_ROWS = (WHOLE, REPLAY, INCREMENTS)
+RESTORE_ROWS = (WHOLE, REPLAY, INCREMENTS)

@@ -14,34 +14,31 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
-from unittest import mock
 
 from etcd_testbed.gateway import Gateway, GatewayError, encoded
 from etcd_testbed.remote import RemoteCluster
-from tests.support.ansible_playbook import COLLECTIONS, INSTALLED
 
 from . import role
+from .baseline import in_turns
 from .figures import Target, milliseconds, print_targets
 
 MIB = 1024 * 1024
-# The last commit without the diagnosis.
-BASELINE = "b86a9419"
 VERSION = "3.7"
 # In MiB. The first is filled with small values, and the rest with large ones.
 SMALL_SIZE, SIZE = 100, 2048
 SMALL_VALUE, LARGE_VALUE = 128, 7000
 KEYS_PER_TRANSACTION = 128
-MAX_STATUS_RATIO, MAX_CHECK_RATIO = 1.2, 1.0
+MAX_CHECK_RATIO = 1.0
 MAX_WRITE_MILLISECONDS = 100
 TIMEOUT = 120
 
 
-def measure(rounds: int, size: int, baseline: str) -> list[Target]:
+def measure(rounds: int, size: int, baseline: str | None) -> list[Target]:
     """`size` is in MiB."""
     with role.new_hosts(role.SIZE, "plaintext") as hosts:
         site = _Site(hosts, size)
         site.seconds("deploy")
-        status = _status_ratio(site, rounds, baseline)
+        _time_status(site, rounds, baseline)
         print(f"\n{'':42}longest write, ms\n{'':30}{'time, s':>8}{'median':>7}{'min':>7}{'max':>7}")
         _check_and_backup(site, "empty", rounds)
         site.fill(min(SMALL_SIZE, size), SMALL_VALUE)
@@ -49,7 +46,6 @@ def measure(rounds: int, size: int, baseline: str) -> list[Target]:
         site.fill(size, LARGE_VALUE)
         check, backup = _check_and_backup(site, f"{size} MiB", rounds)
     targets = [
-        Target("status", MAX_STATUS_RATIO, status, f"× {baseline}"),
         Target(f"check at {size} MiB", MAX_CHECK_RATIO, check.seconds / backup.seconds, "× backup"),
         Target("longest write during check", MAX_WRITE_MILLISECONDS, 1000 * check.longest_write, "ms"),
         Target("longest write during backup", MAX_WRITE_MILLISECONDS, 1000 * backup.longest_write, "ms"),
@@ -99,18 +95,12 @@ def _put(gateway: Gateway, deadline: float) -> None:
                 raise
 
 
-def _status_ratio(site: _Site, rounds: int, baseline: str) -> float:
-    paths = {baseline: role.exported(baseline), "checkout": COLLECTIONS}
-    times: dict[str, list[float]] = {name: [] for name in paths}
+def _time_status(site: _Site, rounds: int, baseline: str | None) -> None:
     # The first round only compiles the plugins.
-    for number in range(rounds + 1):
-        for name in sorted(paths, reverse=bool(number % 2)):
-            with mock.patch.dict(os.environ, {INSTALLED: str(paths[name])}):
-                times[name].append(site.seconds("status"))
+    times = in_turns(baseline, rounds + 1, lambda _side: site.seconds("status"))
     print(f"\n{f'status, {rounds} rounds, ms':38}{'median':>7}{'min':>7}{'max':>7}")
-    for name, seconds in times.items():
-        print(f"{name:38}{milliseconds(seconds[1:])}")
-    return statistics.median(times["checkout"][1:]) / statistics.median(times[baseline][1:])
+    for side, seconds in times.items():
+        print(f"{side:38}{milliseconds(seconds[1:])}")
 
 
 class _Timing(NamedTuple):

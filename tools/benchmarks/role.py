@@ -11,23 +11,21 @@ from __future__ import annotations
 
 import functools
 import itertools
-import os
 import statistics
-import subprocess
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
-from unittest import mock
 
 import yaml
 
 from etcd_testbed import archives, releases
 from etcd_testbed.docker import lab, ssh
 from etcd_testbed.session import current
-from tests.support.ansible_playbook import COLLECTIONS, INSTALLED, ROOT
+from tests.support.ansible_playbook import ROOT
 
+from .baseline import CHECKOUT, in_turns
 from .figures import Target, print_targets
 from .plain import playbooks
 from .plain_tls import tls_playbooks
@@ -113,15 +111,13 @@ def measure(rounds: int, only: Collection[str] = (), growth: bool = False, profi
 def compare(commit: str, rounds: int, only: Collection[str] = ()) -> list[Target]:
     """Times the role beside that of another commit. Each gets new hosts in every round, and they alternate."""
     rows = [row for row in ROWS if (row.name in only if only else row is not INVENTORY)]
-    baseline = exported(commit)
     old, new = ({row: Figure() for row in rows} for _ in range(2))
-    sides = [(commit, baseline, old), ("the checkout", COLLECTIONS, new)]
-    for number in range(rounds):
-        order = sides[::-1] if number % 2 else sides
-        for name, path, figures in order:
-            print(f"\nRound {number + 1} of {rounds}, with the role of {name}", flush=True)
-            with mock.patch.dict(os.environ, {INSTALLED: str(path)}):
-                _add_rounds(SIZE, figures, 1)
+
+    def add_round(side: str) -> None:
+        print(f"\nWith the role of {side}", flush=True)
+        _add_rounds(SIZE, new if side == CHECKOUT else old, 1)
+
+    in_turns(commit, rounds, add_round)
     _print_table(SIZE, rounds, new)
     print(f"\n{commit:24}{'role, s':>9}{'checkout ÷ commit':>19}")
     ratios = {row: _median(new[row].role) / _median(old[row].role) for row in rows}
@@ -130,14 +126,6 @@ def compare(commit: str, rounds: int, only: Collection[str] = ()) -> list[Target
     targets = [target for row, figure in new.items() for target in figure.targets(row)]
     print_targets(targets)
     return targets
-
-
-def exported(commit: str) -> Path:
-    """A collections directory with the collection of this commit."""
-    directory = current().new_directory()
-    export = ["git", "archive", "--prefix=ansible_collections/quorum/etcd/", commit]
-    subprocess.run(["tar", "-x"], cwd=directory, input=subprocess.check_output(export, cwd=ROOT), check=True)
-    return directory
 
 
 def _figures(size: int, rows: Sequence[Row], rounds: int) -> dict[Row, Figure]:

@@ -5,11 +5,14 @@
 
 from __future__ import annotations
 
+import os
+from pathlib import Path
 from unittest import mock
 
 import pytest
 
-from tools.benchmarks import backup_rows, backups, growth, restore_baseline, undo
+from tests.support.ansible_playbook import COLLECTIONS, INSTALLED
+from tools.benchmarks import backup_rows, backups, baseline, growth, restore_kinds, undo
 from tools.benchmarks.timing import Timing
 
 ROW = undo.Row("row", "the row", undo.Accident.restore_keys, 1.5)
@@ -51,20 +54,19 @@ def test_the_undo_rows_run_alone(only: str, rows: list[str]) -> None:
     measure.assert_called_once_with(1, undo.SIZE, rows, False)
 
 
-def restores(*times, outage=2, is_correct=True):
-    return [restore_baseline.Sample(Timing(seconds, 0, [], ""), outage, 40, is_correct) for seconds in times]
+def test_wrong_restores_of_both_sides_are_counted() -> None:
+    right, wrong = (restore_kinds.Sample(Timing(1, 0, [], ""), None, 40, is_correct) for is_correct in (True, False))
+    target = restore_kinds.report("row", {"commit": [wrong, right], baseline.CHECKOUT: [right, wrong]})
+    assert (target.measured, target.is_met) == (2, False)
 
 
-def test_a_restore_is_compared_with_the_baseline_by_its_medians():
-    targets = restore_baseline.report("row", 0.6, restores(10, 9, 50), restores(7, 1, 99, outage=1, is_correct=False))
-    assert [(target.measured, target.is_met) for target in targets] == [
-        (0.7, False),
-        (1, True),
-        (0.5, True),
-        (3, False),
-    ]
+def test_a_baseline_and_the_checkout_take_turns_in_going_first() -> None:
+    runs = []
+    with mock.patch.object(baseline, "_exported", return_value=Path("exported")):
+        baseline.in_turns("commit", 2, lambda side: runs.append((side, os.environ[INSTALLED])))
+    old, new = ("commit", "exported"), (baseline.CHECKOUT, str(COLLECTIONS))
+    assert runs == [old, new, new, old]
 
 
-def test_a_restore_on_new_hosts_has_no_outage():
-    targets = restore_baseline.report("row", 0.6, restores(10, outage=None), restores(6, outage=None))
-    assert [(target.measured, target.is_met) for target in targets] == [(0.6, True), (1, True), (0, True)]
+def test_without_a_baseline_only_the_checkout_runs() -> None:
+    assert baseline.in_turns(None, 2, lambda _side: 1) == {baseline.CHECKOUT: [1, 1]}

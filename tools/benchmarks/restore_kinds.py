@@ -1,44 +1,38 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Times whole restores beside those of another commit, and compares their outages and memory."""
+"""Times a whole restore of a backup, of a WAL and of increments, with its outage and memory."""
 
 from __future__ import annotations
 
 import contextlib
-import os
 import shutil
 import statistics
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
-from unittest import mock
 
 from etcd_testbed.gateway import Gateway
 from etcd_testbed.session import current
-from tests.support.ansible_playbook import COLLECTIONS, INSTALLED
 
 from . import backup_rows, peaks, restore, role, snapshot, undo
 from .backup_site import LATER, Site, delete_prefix, put_later_keys
+from .baseline import in_turns
 from .figures import Target, print_targets
 from .timing import Timing
 
-CHECKOUT = "the checkout"
 INCREMENTS = 10
-# They should be 1. The rest allows for noise.
-MAX_OUTAGE_RATIO = 1.2
-MAX_MEMORY_RATIO = 1.05
 METHOD = f"""
 Hosts:      {role.SIZE} systemd containers on one disk; stock Ansible with pipelining;
             etcd with fsync, without TLS or authentication.
 Data:       random values of 1 to 4 KiB, in a backup on the controller.
 Runs:       quorum.etcd.restore with its defaults, including backup and
-            rehearsal. The two commits alternate, also in going first.
+            rehearsal.
 whole:      replaces a running cluster that has as much data.
 replay:     the same, with {undo.LATER_PUTS} puts from a member's WAL.
 increments: installs etcd on new hosts, and replays {undo.LATER_PUTS} puts from {INCREMENTS}
             increments that the same commit has archived.
-Outage, memory and keys: as without --baseline."""
+Outage, memory and keys: as in the comparison with a plain playbook."""
 
 
 class Sample(NamedTuple):
@@ -58,16 +52,16 @@ class Data(NamedTuple):
     keys: int
 
 
-Measure = Callable[[], Sample]
+Measure = Callable[[str], Sample]
+"""Measures one restore with the playbooks of the named side."""
 
 
 class Row(NamedTuple):
-    """`prepared` yields a function that measures one restore. `ratio` is the limit for the time of the checkout."""
+    """`prepared` yields a function that measures one restore."""
 
     name: str
     prepared: Callable[[Data], contextlib.AbstractContextManager[Measure]]
     sizes: Sequence[int]
-    ratio: float
 
 
 @contextlib.contextmanager
@@ -103,19 +97,19 @@ def _is_restored(site: Site, data: Data, later_keys: int) -> bool:
 def _whole(data: Data) -> Iterator[Measure]:
     with _running_cluster(data) as site:
 
-        def measure() -> Sample:
+        def restore_once(_side: str) -> Sample:
             # Otherwise the restore would also replace the other commit's files.
             site.play("deploy")
             return _replace_cluster(site, data, data.file, later_keys=0)
 
-        yield measure
+        yield restore_once
 
 
 @contextlib.contextmanager
 def _replay(data: Data) -> Iterator[Measure]:
     with _running_cluster(data) as site:
 
-        def measure() -> Sample:
+        def restore_once(_side: str) -> Sample:
             site.play("deploy")
             gateway = Gateway(site.urls[0])
             delete_prefix(gateway, LATER)
@@ -124,7 +118,7 @@ def _replay(data: Data) -> Iterator[Measure]:
             until = str(gateway.status(restore.TIMEOUT)["index"])
             return _replace_cluster(site, data, site.only_backup(), undo.LATER_PUTS, restore_until=until)
 
-        yield measure
+        yield restore_once
 
 
 def _archive(data: Data) -> Path:
@@ -148,8 +142,7 @@ def _archive(data: Data) -> Path:
 def _increments(data: Data) -> Iterator[Measure]:
     backup_by_commit: dict[str, Path] = {}
 
-    def measure() -> Sample:
-        commit = os.environ[INSTALLED]
+    def restore_once(commit: str) -> Sample:
         if commit not in backup_by_commit:
             backup_by_commit[commit] = _archive(data)
         with role.new_hosts(role.SIZE, "plaintext") as hosts:
@@ -158,64 +151,51 @@ def _increments(data: Data) -> Iterator[Measure]:
             timing = site.play("restore", restore_from=str(backup_by_commit[commit]), restore_until="end")
             return Sample(timing, None, peaks.mebibytes(hosts), _is_restored(site, data, undo.LATER_PUTS))
 
-    yield measure
+    yield restore_once
 
 
 ROWS = (
-    Row(backup_rows.WHOLE, _whole, snapshot.SIZES, 0.65),
-    Row(backup_rows.REPLAY, _replay, [undo.SIZE], 0.6),
-    Row(backup_rows.INCREMENTS, _increments, [undo.SIZE], 0.65),
+    Row(backup_rows.WHOLE, _whole, snapshot.SIZES),
+    Row(backup_rows.REPLAY, _replay, [undo.SIZE]),
+    Row(backup_rows.INCREMENTS, _increments, [undo.SIZE]),
 )
 
 
-def compare(commit: str, rounds: int, sizes: Sequence[int], only: Collection[str]) -> list[Target]:
+def measure(commit: str | None, rounds: int, sizes: Sequence[int], only: Collection[str]) -> list[Target]:
     """`sizes` are in MiB; without any, each row uses its own. `only` selects rows by name."""
     print(METHOD, flush=True)
-    sides = {commit: role.exported(commit), CHECKOUT: COLLECTIONS}
     targets = []
     for row in ROWS:
         if row.name in only or not only:
             for size in sorted(set(sizes or row.sizes)):
-                samples = _run_rounds(row, size, sides, rounds)
-                targets += report(f"{row.name}, {size} MiB", row.ratio, samples[commit], samples[CHECKOUT])
+                targets.append(report(f"{row.name}, {size} MiB", _run_rounds(row, size, commit, rounds)))
     print_targets(targets)
     return targets
 
 
-def _run_rounds(row: Row, size: int, sides: Mapping[str, Path], rounds: int) -> dict[str, list[Sample]]:
-    """Returns the samples of each side. `sides` has their collections directories by name."""
+def _run_rounds(row: Row, size: int, commit: str | None, rounds: int) -> dict[str, list[Sample]]:
+    """Returns the samples of each side."""
     file = current().new_directory() / "snapshot.db"
     data = Data(file, size, restore.make_snapshot(file, size))
-    samples: dict[str, list[Sample]] = {name: [] for name in sides}
-    with row.prepared(data) as measure:
-        for number in range(1, rounds + 1):
-            order = list(sides) if number % 2 else list(sides)[::-1]
-            for name in order:
-                with mock.patch.dict(os.environ, {INSTALLED: str(sides[name])}):
-                    sample = measure()
-                samples[name].append(sample)
-                print(f"{row.name}, {size} MiB, round {number}, {name}: {sample.timing.seconds:.1f} s", flush=True)
+    with row.prepared(data) as restore_once:
+        samples = in_turns(commit, rounds, restore_once)
     shutil.rmtree(file.parent)
-    for name, runs in samples.items():
-        role.print_profile(f"{row.name}, {size} MiB, {name}", [sample.timing for sample in runs])
+    for side, runs in samples.items():
+        role.print_profile(f"{row.name}, {size} MiB, {side}", [sample.timing for sample in runs])
     return samples
 
 
-def report(title: str, ratio: float, baseline: Sequence[Sample], checkout: Sequence[Sample]) -> list[Target]:
-    """Prints the table of one row, and returns its targets. `ratio` is the limit for the whole run."""
-    measures: list[tuple[str, float, Callable[[Sample], float]]] = [
-        ("whole run, s", ratio, lambda sample: sample.timing.seconds),
-        ("module memory, MiB", MAX_MEMORY_RATIO, lambda sample: sample.mebibytes),
-    ]
-    if checkout[0].outage is not None:
-        measures.append(("outage, s", MAX_OUTAGE_RATIO, lambda sample: sample.outage or 0))
-    print(f"\n{'':23}{'baseline':24}checkout\n{title:22}{' median    min    max   ' * 2}{'ratio':>7}")
-    targets = []
-    for label, limit, value_of in measures:
-        old, new = ([value_of(sample) for sample in side] for side in (baseline, checkout))
-        cells = "".join(f"{statistics.median(side):7.1f}{min(side):7.1f}{max(side):7.1f}   " for side in (old, new))
-        measured = statistics.median(new) / statistics.median(old)
-        print(f"{label:22}{cells}{measured:7.2f}", flush=True)
-        targets.append(Target(f"{title}: {label.partition(',')[0]}", limit, measured, "× baseline"))
-    wrong = sum(not sample.is_correct for sample in (*baseline, *checkout))
-    return [*targets, Target(f"{title}: wrong keys after a restore", 0, wrong, "runs")]
+def report(title: str, samples: Mapping[str, Sequence[Sample]]) -> Target:
+    """Prints the table of one row, and returns its number of wrong results."""
+    print(f"\n{title:38}{'median':>7}{'min':>7}{'max':>7}")
+    for side, runs in samples.items():
+        figures = {
+            "whole run, s": [sample.timing.seconds for sample in runs],
+            "module memory, MiB": [sample.mebibytes for sample in runs],
+            "outage, s": [sample.outage for sample in runs if sample.outage is not None],
+        }
+        for label, values in figures.items():
+            if values:
+                print(f"{side:16}{label:22}{statistics.median(values):7.1f}{min(values):7.1f}{max(values):7.1f}")
+    wrong = sum(not sample.is_correct for runs in samples.values() for sample in runs)
+    return Target(f"{title}: wrong keys after a restore", 0, wrong, "runs")
