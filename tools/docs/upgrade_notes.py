@@ -20,4 +20,4 @@ def breaking_changes(root: Path) -> dict[str, list[str]]:
 
 def _entry(item: str) -> str:
     """Returns an item on one line, without its links."""
-    return re.sub(r"\[(.*?)\]\(.*?\)", r"\1", " ".join(item.split())).replace("`", "``")
+    return re.sub(r"\[([^\[\]]+)\]\(.*?\)", r"\1", " ".join(item.split())).replace("`", "``")

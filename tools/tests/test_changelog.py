@@ -62,11 +62,11 @@ def test_a_draft_follows_the_fragments_and_the_upgrade_notes(checkout: Path) -> 
     generate(checkout, final=False)
     add_fragment(checkout, "fix.yml", "edited")
     add_fragment(checkout, "other.yml", "second")
-    write(checkout / upgrade_notes.PAGE, "## 1.0.0\n\n- Set `x`\n  [now](page.md).\n\n## 0.9.0\n\n- Older.\n")
+    write(checkout / upgrade_notes.PAGE, "## 1.0.0\n\n- Set `[]`\n  [now](page.md).\n\n## 0.9.0\n\n- Older.\n")
 
     generate(checkout, final=False)
 
-    assert changes(checkout) == {"1.0.0": {"bugfixes": ["edited", "second"], "breaking_changes": ["Set ``x`` now."]}}
+    assert changes(checkout) == {"1.0.0": {"bugfixes": ["edited", "second"], "breaking_changes": ["Set ``[]`` now."]}}
     assert fragments(checkout) == ["fix.yml", "other.yml"]
     assert all("Set " in (checkout / name).read_text() for name in ("CHANGELOG.md", "CHANGELOG.rst"))
 
