@@ -799,7 +799,7 @@ backups:
       returned: always
       version_added: 0.3.0
     starts_member:
-      description: Whether starting the timer would start etcd, as with the timers of earlier releases.
+      description: Whether starting the timer would start etcd, because it has C(BindsTo) on that unit.
       type: bool
       returned: always
       version_added: 0.3.0
