@@ -1,5 +1,18 @@
 ---
 release_summary: >-
-  No restore, recovery or drill leaves behind a write that a reachable file shows, unless you confirm the loss. Backups
-  record their cluster and its origin, and a restore revokes expired leases.
+  No restore, recovery or drill leaves behind a write that a reachable file shows, unless you confirm the loss.
   Before you upgrade, read ``docs/reference/upgrade-notes.md``.
+minor_changes:
+  - etcd_snapshot, etcd_backup, etcd_data_dir_snapshot - return ``snapshot.is_stale``.
+  - etcd_snapshot_restore - add the option ``origin``, and return ``revoked_keys``.
+security_fixes:
+  - The error for an invalid off-site command does not show its arguments.
+bugfixes:
+  - Backups that are uploaded to one directory in the same second do not overwrite each other.
+  - restore - order the clusters in a directory by the record that each restore writes, instead of by clocks.
+  - restore_keys - after ``allocation_conflict``, the printed command leaves out objects that would create an omitted claim anew.
+  - restore_keys - wait up to three minutes until Kubernetes has reserved restored node ports and cluster IPs.
+  - restore_keys - keep a lock or leader key that a client holds with another lease, even with ``keys_differ``.
+  - etcd_data_dir_snapshot - give the snapshot the member's last Raft index, so that a replay skips no entry.
+  - Clusters that share a backup directory do not hide each other's failures and newest backup.
+  - Creating the CAs keeps an existing ``.gitignore``, and hides no other files from git.
