@@ -5,6 +5,12 @@ release_summary: >-
 minor_changes:
   - etcd_snapshot, etcd_backup, etcd_data_dir_snapshot - return ``snapshot.is_stale``.
   - etcd_snapshot_restore - add the option ``origin``, and return ``revoked_keys``.
+  - ``ansible-doc`` lists the role's common variables once, under the entry point ``main``.
+  - rotate_certificates - refuse a misspelled variable that decides which CAs remain trusted.
+removed_features:
+  - The modules ``evaluate``, ``role_check`` and ``etcd_certificate_plan``, the filters ``log_complaints`` and ``option_problems``, and the test ``same_release``.
+  - etcd_served_certificate - the options for a single certificate. Use ``certificates``.
+  - etcd_host_info - the option ``certificates[].authority``. Use ``certificates[].ca``.
 security_fixes:
   - The error for an invalid off-site command does not show its arguments.
 bugfixes:

@@ -763,7 +763,7 @@ argument_specs:
         default: ""
       etcd_cluster_restore_until: &restore_until
         description:
-          - The last Raft index to apply to the snapshot, a time, or V(end) for every committed write.
+          - The last Raft index to apply to the snapshot, a time, or V(end) for every logged write.
           - The writes come from the increments beside the snapshot and from a member's WAL. A time needs increments and
             a zone, as in V(2027-01-02T09:30:00Z) or V(2027-01-02T09-30-00Z).
           - C(quorum.etcd.restore_keys) lists the deletions since the snapshot, each with the entry before it.
