@@ -29,6 +29,7 @@ DATA_FAULTS = (
         "self.survey.damaged_backups.add(backup.backup)",
         "pass",
     ),
+    _in_operation("archive/passwords", "etcd 3.4 counts as hashing its passwords", ">= (3, 5)", ">= (3, 4)"),
     _in_operation("backup/backups", "retention deletes in check mode", "if not check_mode:", "if True:"),
     _in_operation(
         "member/restart",
@@ -41,6 +42,18 @@ DATA_FAULTS = (
         "a restarted voter is awaited like a learner",
         "STARTED if member.is_learner else RUNNING",
         "STARTED",
+    ),
+    _in_operation(
+        "restore/drill",
+        "the output of a drill replaces a backup that has a record",
+        "not (record and record.replay)",
+        "not record",
+    ),
+    _in_operation(
+        "restore/point_in_time",
+        "a compaction may lose keys if it keeps the revision",
+        "if after != before:",
+        "if after[0] != before[0]:",
     ),
     _in_operation(
         "restore/point_in_time",

@@ -295,6 +295,14 @@ def test_drill_replaces_only_its_own_output(tmp_path, drilling):
     assert read_tree(drilling.bucket.root) == before
 
 
+def test_drill_does_not_replace_a_backup_that_has_a_record(tmp_path, drilling):
+    backup = back_up(tmp_path, dest=tmp_path / "kept")["snapshot"]["path"]
+    before = read_tree(tmp_path / "kept")
+
+    assert code_of(drilling(output=backup)) == "path_unusable"
+    assert read_tree(tmp_path / "kept") == before
+
+
 @pytest.mark.parametrize(
     ("options", "code"),
     [

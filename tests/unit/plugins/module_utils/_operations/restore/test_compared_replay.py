@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
     raft_index_of,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import compared_replay, point_in_time
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import edit_database
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.replay_source import Archived, Source
 
 from tests.support.next_steps import playbook_step
@@ -166,3 +167,13 @@ def test_a_compaction_that_loses_a_key_is_refused(replay, monkeypatch, accept, o
 
     monkeypatch.setattr(point_in_time, "compact_database", lose_a_key)
     assert replay(only_keys=False, accept=accept)[0] == outcome
+
+
+def test_a_compaction_that_loses_a_key_but_keeps_the_revision_is_refused(replay, monkeypatch):
+    def lose_the_first_key(path, *_arguments):
+        with edit_database(path) as database:
+            database.replace(b"key", dict(sorted(database.values(b"key").items())[1:]))
+        return []
+
+    monkeypatch.setattr(point_in_time, "compact_database", lose_the_first_key)
+    assert replay(only_keys=False)[0] == "replay_differs"
