@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.selectio
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import hex_id
 from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_jobs
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bucket_files import BucketFiles
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.chain import Request
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.chain import ChainRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.collect import collect
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.found_increments import FoundIncrements
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.catalog import taken_backups
@@ -89,7 +89,7 @@ class ArchivingHost:
 def collect_for(backup: Path, bundle: Path, until: str = "end", identity: Path | None = None) -> dict[str, Any]:
     """Bundles the increments in and below the directory of a plain backup, and describes the archive."""
     member_ids = [hex_id(member.member_id) for member in read_snapshot(str(backup)).members or ()]
-    request = Request(str(backup), str(backup.parent), Wanted(backup.name, member_ids, "", 0), until, False)
+    request = ChainRequest(str(backup), str(backup.parent), Wanted(backup.name, member_ids, "", 0), until, False)
     key = Identity(str(identity), lambda path: Path(path).read_text()) if identity else NO_IDENTITY
     bundle.unlink(missing_ok=True)
     series = BucketFiles().add_tree(str(backup.parent)).increments

@@ -122,7 +122,7 @@ def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
         require_unchanged(params["path"], params["sha256"], params["path"])
     keyspace = Keyspace(pool, params["wait_timeout"])
     cluster = with_metrics(pool, keyspace.cluster)
-    warnings += _run_check(params, lambda: rules.check_source(rules.Source(**params["source"]), cluster))
+    warnings += _run_check(params, lambda: rules.check_source(rules.SourceBackup(**params["source"]), cluster))
     warnings += _run_check(params, lambda: rules.check_alarms(cluster))
     review = PlanReview(keyspace.read, managers)
     conflicts = ConflictSearch(keyspace, layout_of(managers))

@@ -139,7 +139,7 @@ def _replay_onto_backup(module: AnsibleModule, source: Source) -> Result:
     """Applies the log entries up to `last_index` to a copy of the backup at `staging`, and describes the result."""
     from .._core.backup.checkpoints import Checkpoint
     from .._operations.restore.contents import describe_snapshot
-    from .._operations.restore.point_in_time import Request, replay_backup
+    from .._operations.restore.point_in_time import ReplayRequest, replay_backup
 
     params = module.params
     staging = params["staging"]
@@ -155,7 +155,7 @@ def _replay_onto_backup(module: AnsibleModule, source: Source) -> Result:
             program = stack.enter_context(temporary_binary(runner_of(module), params["image"], params["data_dir"]))
         members = {host: Checkpoint(**fields) for host, fields in params["checkpoints"].items()}
         options = {name: params[name] for name in ("last_index", "only_keys", "accept", "harmless_size")}
-        request = Request(source, program=program, members=members, **options)
+        request = ReplayRequest(source, program=program, members=members, **options)
         replayed = replay_backup(staging, request)
     description = describe_snapshot(replayed.snapshot) if replayed.snapshot else {}
     return {"verified_index": replayed.verified_index, "warnings": replayed.warnings, **description}

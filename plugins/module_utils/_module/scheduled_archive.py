@@ -22,7 +22,7 @@ from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
 from .._formats.raft.committed import RewrittenLog, is_write
 from .._formats.raft.continuation import MissingEntries
-from .._operations.archive.capture import Commit, EndOfSeries, Member, capture, query_commit, query_version
+from .._operations.archive.capture import ArchivedMember, Commit, EndOfSeries, capture, query_commit, query_version
 from .._operations.archive.directory import backup_file, lock_directory, remove_orphans
 from .._operations.archive.passwords import is_public_write, remove_with_passwords
 from .._operations.archive.state import State, read_state, write_state
@@ -202,7 +202,7 @@ class Archive(Job):
             raise MissingEntries("the member was replaced, or the cluster was restored")
         self._require_same_version(state)
         wal_dir = wal_directory(self.settings["data_dir"], self.settings["wal_dir"])
-        member = Member(wal_dir, database_path(self.settings["data_dir"]), is_write)
+        member = ArchivedMember(wal_dir, database_path(self.settings["data_dir"]), is_write)
         if self.destination.is_unencrypted:
             member = member._replace(is_archived=functools.partial(is_public_write, backed_up=backed_up))
         state, error = capture(state, member, self.store, self.commit)

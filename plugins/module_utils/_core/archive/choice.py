@@ -15,7 +15,7 @@ from ..refusals import terms
 from ..refusals.advice import Text, advise
 from ..refusals.refusal import Refusal
 from ..state.times import utc_text
-from .histories import Cluster, History, Series
+from .histories import ClusterHistories, History, Series
 from .increments import Header
 from .listing import Location
 from .periods import last_saved_index, periods_of
@@ -23,8 +23,8 @@ from .target import target_time
 
 
 def choose_cluster(
-    clusters: t.Sequence[Cluster], location: Location, strays: t.Iterable[KnownState] = ()
-) -> Cluster | Refusal:
+    clusters: t.Sequence[ClusterHistories], location: Location, strays: t.Iterable[KnownState] = ()
+) -> ClusterHistories | Refusal:
     """Returns the only cluster, or that with the location's label. A label leaves out the later restores.
 
     `strays` are the states in unfinished and unreadable files, which may be all that is left of another cluster.
@@ -52,7 +52,7 @@ def name_a_cluster(location: Location) -> Text:
     return advise("Name one of the listed clusters with {}.", terms.setting("src", f"{location.directory}@CLUSTER"))
 
 
-def choose_history(cluster: Cluster, until: str, location: Location) -> History | Refusal:
+def choose_history(cluster: ClusterHistories, until: str, location: Location) -> History | Refusal:
     """Returns the history that a cluster had at the target. Refuses a time that is in none of its periods."""
     if until == END:
         return cluster[-1]
@@ -69,7 +69,7 @@ def choose_history(cluster: Cluster, until: str, location: Location) -> History 
     return (holders or begun or cluster)[-1]
 
 
-def _history_at(cluster: Cluster, time: float, location: Location) -> History | Refusal:
+def _history_at(cluster: ClusterHistories, time: float, location: Location) -> History | Refusal:
     """Returns the history that has a restorable period with this time, or a refusal with the last state before it."""
     step = advise("Set {} to a time in one of the listed periods.", terms.option("until"))
     for history in cluster:

@@ -85,7 +85,9 @@ def fork_of(chain: t.Sequence[Header], conflicts: t.Iterable[Conflict], later: t
     return Fork(own, [Conflict(used, rival) for rival, used in traced.items()])
 
 
-def of_same_cluster(headers: t.Sequence[Header], chain: t.Sequence[Header], start: int, taken_at: float) -> set[Header]:
+def of_same_lifetime(
+    headers: t.Sequence[Header], chain: t.Sequence[Header], start: int, taken_at: float
+) -> set[Header]:
     """Returns the increments without those of an earlier or a later cluster that has the same IDs.
 
     The chain continues a backup that ends with the entry `start`, and was taken in the second `taken_at`.

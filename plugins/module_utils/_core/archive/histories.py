@@ -123,7 +123,8 @@ class History(t.NamedTuple):
         return kept
 
 
-Cluster = t.List[History]
+# The histories of one cluster, the oldest first.
+ClusterHistories = t.List[History]
 
 
 def histories_of(found: t.Iterable[Series]) -> list[History]:
@@ -169,9 +170,9 @@ def _starts_again(series: Series, earlier: Series) -> bool:
     return any(time < series.taken_at and index > series.raft_index for time, index in differing)
 
 
-def clusters_of(histories: t.Sequence[History]) -> list[Cluster]:
+def clusters_of(histories: t.Sequence[History]) -> list[ClusterHistories]:
     """Joins each history to those that its restore has replaced, which come first. A copy is another cluster."""
-    clusters: list[Cluster] = []
+    clusters: list[ClusterHistories] = []
     # A restore inherits what its predecessors have replaced, so it sorts after them.
     for history in sorted(histories, key=lambda history: len(history.origin.replaces)):
         replaced = [cluster for cluster in clusters if _replaces(history, cluster[-1])]

@@ -9,7 +9,7 @@ import typing as t
 
 from ..output.lines import table, wrap
 from ..state.times import utc_text
-from .histories import Cluster, History
+from .histories import ClusterHistories, History
 from .periods import last_saved_index, periods_of
 
 _HEAD = ("From", "To", "Backups", "Increments", "Last entry", "Revision")
@@ -27,7 +27,7 @@ class Location(t.NamedTuple):
         return f"{self.directory}@{self.label}" if self.label else self.directory
 
 
-def listing_text(clusters: t.Sequence[Cluster], location: Location, command: t.Callable[[str], str]) -> str:
+def listing_text(clusters: t.Sequence[ClusterHistories], location: Location, command: t.Callable[[str], str]) -> str:
     """Returns each cluster's restorable periods and gaps. `command` returns how to restore the end of a location."""
     lines = []
     for cluster in clusters:

@@ -29,7 +29,7 @@ class Wanted(t.NamedTuple):
     is_alone: bool = False
 
 
-class Selection:
+class IncrementSelection:
     """An index of the increments in a directory, which may be those of several backups, hosts and clusters."""
 
     def __init__(self, wanted: Wanted, names: t.Iterable[Name]) -> None:

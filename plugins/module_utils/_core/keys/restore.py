@@ -82,7 +82,7 @@ class Live(t.NamedTuple):
     lease: int = 0
 
 
-class Source(t.NamedTuple):
+class SourceBackup(t.NamedTuple):
     """The backup from which keys are restored.
 
     `cluster_id` is None without a metadata record. `has_other_history` means that the members' data has other writes.
@@ -161,7 +161,7 @@ def no_keys_selected(patterns: t.Sequence[str]) -> Refusal:
     )
 
 
-def check_source(source: Source, cluster: Cluster) -> Refusal | None:
+def check_source(source: SourceBackup, cluster: Cluster) -> Refusal | None:
     """Refuses a backup that is not from the running cluster's own past."""
     cluster_id = hex_id(cluster.cluster_id)
     revision = max(status.revision for status in cluster.statuses)

@@ -10,7 +10,7 @@ import tempfile
 import typing as t
 
 from ..._core.archive import choice
-from ..._core.archive.histories import Cluster, History, Series, clusters_of
+from ..._core.archive.histories import ClusterHistories, History, Series, clusters_of
 from ..._core.archive.increments import Header
 from ..._core.archive.listing import Location
 from ..._core.archive.selection import Wanted
@@ -37,7 +37,7 @@ from ..cluster.exceptions import Refused
 from ..data.known_state import named_state
 from ..host.atomic import remove_tree
 from .bucket_files import BucketFiles
-from .chain import Request
+from .chain import ChainRequest
 from .collect import collect
 from .found_increments import FoundIncrements
 from .survey import DAMAGE, Survey, series_of
@@ -100,7 +100,7 @@ class Bucket:
     def select(self, until: str, reads_all: bool = False, stops_at_target: bool = True) -> Selected:
         """Returns the latest intact backup from which the increments reach the target, or else get closest to it.
 
-        With `reads_all`, the increments of all later backups are read too. See Request for `stops_at_target`.
+        With `reads_all`, the increments of all later backups are read too. See ChainRequest for `stops_at_target`.
         """
         cluster = self._choose_cluster()
         history = choice.choose_history(cluster, until, self.location)
@@ -149,10 +149,10 @@ class Bucket:
         if not stems:
             return None
         wanted = Wanted(os.path.basename(path), named.member_ids, named.cluster_id, named.time)
-        request = Request(snapshot.path, self.location.directory, wanted, until, stops_at_target)
+        request = ChainRequest(snapshot.path, self.location.directory, wanted, until, stops_at_target)
         return self._bundle(backup, snapshot, request, stems, tempfile.mkdtemp(dir=self.survey.work))
 
-    def _choose_cluster(self) -> Cluster:
+    def _choose_cluster(self) -> ClusterHistories:
         """Returns the cluster to restore. Unless the user has named it, no other file may be of a later one."""
         cluster = choice.choose_cluster(self.clusters, self.location, self.survey.strays)
         if isinstance(cluster, Refusal):
@@ -188,13 +188,13 @@ class Bucket:
         # Damaged increments are evidence of later writes too.
         stems += survey.unidentified_of({*history.member_ids, *member_ids}, history.begins_at)
         wanted = Wanted(os.path.basename(backup.backup), member_ids, history.cluster_id, backup.taken_at, is_alone=True)
-        request = Request(snapshot.path, self.location.directory, wanted, until, stops)
+        request = ChainRequest(snapshot.path, self.location.directory, wanted, until, stops)
         selected = self._bundle(backup, snapshot, request, stems, directory)
         archive = choice.settle(selected.archive, history, backup, until)
         return selected._replace(archive=archive, reason=choice.reason_text(history, backup, until, archive))
 
     def _bundle(
-        self, backup: Series, snapshot: Snapshot, request: Request, stems: t.Iterable[str], directory: str
+        self, backup: Series, snapshot: Snapshot, request: ChainRequest, stems: t.Iterable[str], directory: str
     ) -> Selected:
         """Writes those increments of the series `stems` that continue a verified backup to a file in `directory`."""
         bundle = os.path.join(directory, "increments.tar")

@@ -50,7 +50,7 @@ class Commit(t.NamedTuple):
     version: str = ""
 
 
-class Member(t.NamedTuple):
+class ArchivedMember(t.NamedTuple):
     """A member's WAL directory and database file, and a function that says whether to archive an entry."""
 
     wal_dir: str
@@ -104,7 +104,7 @@ def clock_offset() -> float:
     return max(time.time() - time.monotonic() for _sample in range(3))
 
 
-def capture(state: State, member: Member, store: Store, commit: Commit | None) -> Captured:
+def capture(state: State, member: ArchivedMember, store: Store, commit: Commit | None) -> Captured:
     """Saves the WAL's newly committed writes, if any, as an increment. Returns the archive's new state.
 
     Raises Refused and OSError.

@@ -16,7 +16,7 @@ import typing as t
 from collections import deque
 
 from ..._core.archive.increments import Header, Name
-from ..._core.archive.selection import Selection, Wanted
+from ..._core.archive.selection import IncrementSelection, Wanted
 from ..._core.archive.target import target_time
 from ..._core.archive.timeline import Timeline
 from ..._formats.raft.committed import entry_digest
@@ -33,7 +33,7 @@ _SEARCHED_INCREMENTS = 10
 _SHOWN_PROBLEMS = 3
 
 
-class Request(t.NamedTuple):
+class ChainRequest(t.NamedTuple):
     """A request for the increments below `directory` that continue the plain backup file `snapshot`.
 
     With `stops_at_target`, the increments after `until` are only verified.
@@ -52,7 +52,9 @@ class Chain:
     `problems` says why no increment continues it.
     """
 
-    def __init__(self, request: Request, found: FoundIncrements, selection: Selection, bundle_path: str) -> None:
+    def __init__(
+        self, request: ChainRequest, found: FoundIncrements, selection: IncrementSelection, bundle_path: str
+    ) -> None:
         self.ending = read_ending(request.snapshot)
         self.start = self.ending.raft_index
         self.timeline = Timeline(self.start, target_time(request.until))

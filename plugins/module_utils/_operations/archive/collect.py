@@ -11,17 +11,17 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ..._core.archive.forks import Fork, fork_of, of_same_cluster
+from ..._core.archive.forks import Fork, fork_of, of_same_lifetime
 from ..._core.archive.increments import Header, Name
-from ..._core.archive.selection import Selection
+from ..._core.archive.selection import IncrementSelection
 from ..._core.records.snapshots import ArchiveData
 from ..host.digest import file_digest
-from .chain import Chain, Request
-from .conflicts import Conflicts
+from .chain import Chain, ChainRequest
+from .conflicts import ChainComparison
 from .found_increments import FoundIncrements
 
 
-def collect(found: FoundIncrements, request: Request, bundle_path: str) -> tuple[ArchiveData, list[str]]:
+def collect(found: FoundIncrements, request: ChainRequest, bundle_path: str) -> tuple[ArchiveData, list[str]]:
     """Writes the increments that continue a backup to the tar file `bundle_path`.
 
     Returns a description of the archive, and warnings. Raises Refused and OSError.
@@ -33,11 +33,11 @@ def collect(found: FoundIncrements, request: Request, bundle_path: str) -> tuple
 class _Collector:
     """The increments beside a backup, of which one chain is chosen."""
 
-    def __init__(self, found: FoundIncrements, request: Request, bundle_path: str) -> None:
+    def __init__(self, found: FoundIncrements, request: ChainRequest, bundle_path: str) -> None:
         self._request = request
         self._bundle_path = bundle_path
         self._found = found
-        self._selection = Selection(request.wanted, self._found.paths)
+        self._selection = IncrementSelection(request.wanted, self._found.paths)
         self.warnings: list[str] = []
 
     def _new_chain(self) -> Chain:
@@ -74,8 +74,8 @@ class _Collector:
     def _fork_of(self, chain: Chain) -> Fork | None:
         """Compares a chain with the cluster's other increments. Warns of those of other clusters with its IDs."""
         unused = self._unused_headers(chain)
-        conflicts = list(Conflicts(chain, self._found, self._selection).among(unused))
-        related = of_same_cluster(unused, chain.headers, chain.start, self._selection.taken_at)
+        conflicts = list(ChainComparison(chain, self._found, self._selection).among(unused))
+        related = of_same_lifetime(unused, chain.headers, chain.start, self._selection.taken_at)
         for conflict in conflicts:
             if conflict.rival not in related:
                 self._warn_of_series(conflict.rival.name)

@@ -10,15 +10,15 @@ import typing as t
 
 from ..._core.archive.forks import Conflict
 from ..._core.archive.increments import Header
-from ..._core.archive.selection import Selection
+from ..._core.archive.selection import IncrementSelection
 from .chain import Chain, continues
 from .found_increments import FoundIncrements
 
 
-class Conflicts:
+class ChainComparison:
     """A comparison of a chain with the increments that it does not use. Methods raise Unusable."""
 
-    def __init__(self, chain: Chain, found: FoundIncrements, selection: Selection) -> None:
+    def __init__(self, chain: Chain, found: FoundIncrements, selection: IncrementSelection) -> None:
         self._chain = chain
         self._found = found
         self._selection = selection

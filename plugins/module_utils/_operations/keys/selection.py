@@ -26,7 +26,7 @@ from .spool import Sorter, create_private_file, write_record
 _SPACE_CHECK_BYTES = 8 * 1024 * 1024
 
 
-class Selected(t.NamedTuple):
+class SelectedKeys(t.NamedTuple):
     """The result of selecting the keys to restore from a database.
 
     warnings: about the patterns that match no key.
@@ -37,7 +37,7 @@ class Selected(t.NamedTuple):
     managers: Managers
 
 
-def select_keys(database: str, patterns: t.Sequence[str], dest: str, revision: int | None = None) -> Selected:
+def select_keys(database: str, patterns: t.Sequence[str], dest: str, revision: int | None = None) -> SelectedKeys:
     """Copies the keys of a database that match `patterns` to the new file `dest`. Raises Refused and OSError.
 
     With `revision`, which must not be compacted, it copies the keys as they were then. They are in the order of their
@@ -71,7 +71,7 @@ def select_keys(database: str, patterns: t.Sequence[str], dest: str, revision: i
     warnings = []
     if unmatched:
         warnings.append(f"No key in the source matches {patterns_text(pattern.text for pattern in unmatched)}.")
-    return Selected(warnings, source.managers)
+    return SelectedKeys(warnings, source.managers)
 
 
 def _read_versions(

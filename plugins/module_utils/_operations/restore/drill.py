@@ -33,7 +33,7 @@ from ..cluster.exceptions import Refused
 from ..data.known_state import named_state
 from ..host import git_ignore
 from ..host.programs import binary_version, run_program, search_path
-from .point_in_time import Request, replay_backup
+from .point_in_time import ReplayRequest, replay_backup
 from .rehearsal import rehearse
 from .replay_source import Archived, Source
 
@@ -80,7 +80,7 @@ def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Se
     path = os.path.join(directory, "replayed.db")
     copy_privately(backup.path, path, may_link=backup.path != selected.path)
     archived = Archived(selected.bundle, archive["last_index"], archive["last_digest"]) if archive["count"] else None
-    replayed = replay_backup(path, Request(Source(None, archived), last_index, binary.path, accept=accept))
+    replayed = replay_backup(path, ReplayRequest(Source(None, archived), last_index, binary.path, accept=accept))
     snapshot = t.cast(Snapshot, replayed.snapshot)._replace(cluster_id=backup.cluster_id, taken_at=backup.taken_at)
     rehearse(snapshot, binary.path, directory)
     headers = [increment.header for increment in increments_in(selected.bundle)] if archived else []

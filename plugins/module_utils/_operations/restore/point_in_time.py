@@ -31,7 +31,7 @@ from .history_check import database_difference, log_difference, read_ending
 from .replay_source import Source, archive_difference
 
 
-class Request(t.NamedTuple):
+class ReplayRequest(t.NamedTuple):
     """A replay to perform: the source of the entries, the last entry to apply, and the etcd binary.
 
     `members` has the checkpoints of the members' databases, by host. With `only_keys`, nothing but keys will be read
@@ -47,7 +47,7 @@ class Request(t.NamedTuple):
     harmless_size: int = 0
 
 
-def replay_backup(path: str, request: Request) -> Replayed:
+def replay_backup(path: str, request: ReplayRequest) -> Replayed:
     """Replaces the verified snapshot at `path` with a compacted one that ends at `last_index`.
 
     After a failure, the file may be gone. Raises Refused, EtcdError and OSError.
@@ -76,7 +76,7 @@ def replay_backup(path: str, request: Request) -> Replayed:
     return replayed
 
 
-def _convert_to_snapshot(path: str, request: Request) -> tuple[Snapshot, list[str]]:
+def _convert_to_snapshot(path: str, request: ReplayRequest) -> tuple[Snapshot, list[str]]:
     """Drops a database's key history, as the restored cluster would at its start, and appends a checksum.
 
     Returns the verified snapshot, and warnings. Raises Refused if its keys have changed, unless that is accepted.

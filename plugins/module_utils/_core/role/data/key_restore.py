@@ -64,11 +64,11 @@ def check_later_puts(run: Run, lost: LostPutsData) -> t.Iterator[Refusal]:
     )
 
 
-def source_of(run: Run, has_other_history: bool) -> keys.Source:
+def source_of(run: Run, has_other_history: bool) -> keys.SourceBackup:
     """Returns the cluster, members and revision of the snapshot from which keys are copied."""
     snapshot = run.snapshot["snapshot"]
     member_ids = [member["id"] for member in snapshot["members"] or ()]
-    return keys.Source(snapshot["cluster_id"], member_ids, snapshot["revision"], has_other_history)
+    return keys.SourceBackup(snapshot["cluster_id"], member_ids, snapshot["revision"], has_other_history)
 
 
 def writing_host(run: Run, source: HostFile | None) -> str:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from ...archive.histories import Cluster
+from ...archive.histories import ClusterHistories
 from ...archive.listing import Location, listing_text
 from ...backup.point_in_time import END
 from ...keys.patterns import as_variable
@@ -160,7 +160,7 @@ def _backup_row(place: str, backup: ListedBackup) -> tuple[str, ...]:
     return (backup["taken_at"].replace("T", " ").rstrip("Z"), *numbers, place + note, backup["path"])
 
 
-def directory_text(run: Run, clusters: t.Sequence[Cluster], location: Location) -> str:
+def directory_text(run: Run, clusters: t.Sequence[ClusterHistories], location: Location) -> str:
     """Returns the listing of a directory's clusters, each with the command that restores its latest state."""
     return listing_text(
         clusters, location, lambda source: _command(run, {"restore_from": source, "restore_until": END})

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.forks import Conflict, fork_of, of_same_cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.forks import Conflict, fork_of, of_same_lifetime
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import Base, Header
 
 BASE = Base("day2", 10, "", 100)
@@ -92,17 +92,17 @@ def test_text_names_a_limited_number_of_files():
 def test_clusters_with_the_same_ids_are_told_apart(chain, base, saved_at, previous_digest, expected):
     header = increment("other", 21, 25, saved_at, base=base, previous_digest=previous_digest)
 
-    assert (header in of_same_cluster([header], chain, 10, 100)) is expected
+    assert (header in of_same_lifetime([header], chain, 10, 100)) is expected
 
 
 def test_later_backups_of_a_new_cluster_are_of_that_cluster():
     first = increment("new", 5, 9, 400, base=Base("day3", 4, "", 350), previous_digest="")
     later = increment("new", 26, 30, 500, base=Base("day4", 25, "", 450))
 
-    assert of_same_cluster([first, later], CHAIN, 10, 100) == set()
+    assert of_same_lifetime([first, later], CHAIN, 10, 100) == set()
 
 
 def test_increment_for_the_same_backup_counts_whatever_its_time():
     header = increment("other", 21, 25, 50)
 
-    assert of_same_cluster([header], CHAIN, 10, 100) == {header}
+    assert of_same_lifetime([header], CHAIN, 10, 100) == {header}

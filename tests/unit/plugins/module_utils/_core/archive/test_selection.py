@@ -10,7 +10,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.incremen
     Name,
     last_reachable,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.selection import Selection, Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.selection import IncrementSelection, Wanted
 
 END = Header(Base("day2", 10, "", 200), "c1", "a1", 11, 20, "", "", 200, 210, clock_stepped_back=False)
 WANTED = Wanted("day2.db", ["a1", "a2"], "", 0)
@@ -32,19 +32,19 @@ WANTED = Wanted("day2.db", ["a1", "a2"], "", 0)
 def test_unused_increment_is_a_gap_unless_it_is_known_to_be_unrelated(backup, member_id, fields, expected):
     header = None if fields is None else END._replace(**fields)
 
-    assert Selection(WANTED, []).shows_gap(Name(backup, member_id, 30, 40), header, END) is expected
+    assert IncrementSelection(WANTED, []).shows_gap(Name(backup, member_id, 30, 40), header, END) is expected
 
 
 def test_unreadable_increment_for_a_backup_of_the_same_second_is_a_gap():
     end = END._replace(base=END.base._replace(name="day2.c1.a1.2-10-9-1.h000000a1"))
 
-    assert Selection(WANTED, []).shows_gap(Name("day2.c1", "replacement", 30, 40), None, end)
+    assert IncrementSelection(WANTED, []).shows_gap(Name("day2.c1", "replacement", 30, 40), None, end)
 
 
 def test_other_series_does_not_replace_the_first_increment_of_the_own():
     names = [Name("day2", "a1", 21, 30), Name("day3", "a1", 11, 20)]
 
-    assert Selection(WANTED, names).first_candidates(10) == []
+    assert IncrementSelection(WANTED, names).first_candidates(10) == []
 
 
 def test_increments_after_a_gap_are_not_reachable():
@@ -61,14 +61,14 @@ def test_increments_after_a_gap_are_not_reachable():
     ],
 )
 def test_backup_without_a_record_is_dated_by_its_name(file_name, recorded, expected):
-    assert Selection(Wanted(file_name, [], "", recorded), []).taken_at == expected
+    assert IncrementSelection(Wanted(file_name, [], "", recorded), []).taken_at == expected
 
 
 def test_only_some_of_the_earlier_increments_are_read():
     names = [Name("day1", "a1", index, index) for index in range(1, 100)]
     overlapping = Name("day1", "a1", 9, 12)
 
-    earlier = Selection(WANTED, [*names, overlapping, Name("day1", "b1", 1, 1)]).earlier(90)
+    earlier = IncrementSelection(WANTED, [*names, overlapping, Name("day1", "b1", 1, 1)]).earlier(90)
 
     assert set(earlier) == {names[0], names[8], overlapping, *names[70:90]}
 
@@ -83,4 +83,4 @@ def test_only_some_of_the_earlier_increments_are_read():
     ],
 )
 def test_cluster_is_known_by_its_id_or_else_by_its_members(fields, end, expected):
-    assert Selection(WANTED, []).is_of_cluster(END._replace(**fields), end) is expected
+    assert IncrementSelection(WANTED, []).is_of_cluster(END._replace(**fields), end) is expected

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys import restore
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.restore import Live, Record, Source, Tally
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.restore import Live, Record, SourceBackup, Tally
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     Alarm,
@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
 MIB = 1024 * 1024
 STATUS = Status(cluster_id=7, member_id=1, version="3.6.0", leader_id=1, raft_term=2, raft_index=9, revision=50)
 CLUSTER = Cluster(7, (Member(1, "n1", (), ()),), statuses=(STATUS,))
-OWN = Source(hex_id(7), [hex_id(1)], 50, has_other_history=False)
+OWN = SourceBackup(hex_id(7), [hex_id(1)], 50, has_other_history=False)
 
 
 @pytest.mark.parametrize(

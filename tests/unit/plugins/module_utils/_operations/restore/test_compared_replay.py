@@ -96,7 +96,7 @@ def replay(tmp_path, monkeypatch):
         path = write_database(tmp_path / "backup.db", BACKED_UP)
         try:
             result = point_in_time.replay_backup(
-                path, point_in_time.Request(source, until, "etcd", **{"only_keys": True, **request})
+                path, point_in_time.ReplayRequest(source, until, "etcd", **{"only_keys": True, **request})
             )
         except Refused as refused:
             return refused.refusal.code, [

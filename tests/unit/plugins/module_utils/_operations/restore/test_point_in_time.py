@@ -77,7 +77,7 @@ def replay(tmp_path, program="etcd", suffix=""):
     code = None
     try:
         with open_member_data(str(tmp_path / "data"), "", suffix) as paths:
-            point_in_time.replay_backup(str(path), point_in_time.Request(Source(paths), 3, program))
+            point_in_time.replay_backup(str(path), point_in_time.ReplayRequest(Source(paths), 3, program))
     except Refused as refused:
         code = refused.refusal.code
     assert files_in(tmp_path / "data") == before
