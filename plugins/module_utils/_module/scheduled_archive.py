@@ -17,13 +17,14 @@ from .._client.errors import EtcdError
 from .._core.archive.increments import parse_name
 from .._core.archive.limits import seconds_between_backups
 from .._core.backup.backups import backup_seconds, offsite_seconds
+from .._core.backup.names import backup_file
 from .._core.refusals.refusal import FORMAT_TOO_NEW
 from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
 from .._formats.raft.committed import RewrittenLog, is_write
 from .._formats.raft.continuation import MissingEntries
 from .._operations.archive.capture import ArchivedMember, Commit, EndOfSeries, capture, query_commit, query_version
-from .._operations.archive.directory import backup_file, lock_directory, remove_orphans
+from .._operations.archive.directory import lock_directory, remove_orphans
 from .._operations.archive.passwords import is_public_write, remove_with_passwords
 from .._operations.archive.state import State, read_state, write_state
 from .._operations.archive.store import Store

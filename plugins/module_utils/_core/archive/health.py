@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..backup.names import backup_file
 from ..output.lines import wrap
 from ..refusals.advice import wording
 from ..refusals.refusal import VERSION_UNSUPPORTED, Refusal, as_sentence
@@ -61,7 +62,7 @@ def series_version(status: Status, newest: t.Mapping[str, t.Any]) -> str:
     """Returns the etcd version of an archive's backup, or "" if unknown. `newest` is the host's newest backup."""
     backup = status.get("uploaded_backup")
     # An archive without an off-site copy follows the newest backup.
-    is_newest = not backup or newest.get("path", "").endswith(f"/{backup}.db")
+    is_newest = not backup or newest.get("path", "").endswith(f"/{backup_file(backup)}")
     recorded = is_newest and (newest.get("storage_version") or newest.get("cluster_version"))
     return str(status.get("uploaded_version") or recorded or "")
 

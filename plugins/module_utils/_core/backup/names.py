@@ -18,6 +18,8 @@ ID = r"[0-9a-f]{1,16}"
 # A taker is the host or the controller that takes a backup.
 HOST = "h"
 CONTROLLER = "c"
+PLAIN_EXTENSION = ".db"
+ENCRYPTED_EXTENSION = ".db.age"
 _TAKER_DIGITS = 8
 _NUMBER = r"(\d{1,20})"
 _POSITION = "-".join([_NUMBER] * 4)
@@ -28,6 +30,7 @@ _NAME = re.compile(
 # rclone replaces the end of a long name with its suffix. That may cut the revision, but not the index.
 _SHORTENED = re.compile(rf"({TIME})\.({ID})\.({ID})\.(\d{{1,11}})-{_NUMBER}(?:-{_NUMBER}-)?")
 _TIME_PARTS = re.compile(r"(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\dZ)")
+_MAY_BE_SNAPSHOT = re.compile(r"\.db|snap", re.IGNORECASE)
 
 
 class BackupName(t.NamedTuple):
@@ -84,6 +87,25 @@ def _parse_shortened_name(file_name: str) -> BackupName | None:
         return None
     time, cluster_id, member_id, term, raft_index, revision = match.groups("0")
     return BackupName(time, cluster_id, member_id, int(term), int(raft_index), int(revision))
+
+
+def may_be_snapshot(file_name: str) -> bool:
+    """Returns whether a name suggests a snapshot, which another tool may have taken."""
+    return _MAY_BE_SNAPSHOT.search(file_name) is not None
+
+
+def backup_file(stem: str) -> str:
+    return stem + PLAIN_EXTENSION
+
+
+def without_extension(path: str) -> str:
+    """Returns the path or file name of a plain or encrypted backup up to the end of its stem."""
+    return path.rpartition(PLAIN_EXTENSION)[0]
+
+
+def backups_by_short_name(file_names: t.Iterable[str]) -> dict[str, str]:
+    """Returns the plain backups among a host's files, by the name with which those of their increments begin."""
+    return {short_name(without_extension(name)): name for name in file_names if name.endswith(PLAIN_EXTENSION)}
 
 
 def short_name(stem: str) -> str:

@@ -12,12 +12,11 @@ import typing as t
 
 from ..._core.archive.increments import Name, entries_in_name, parse_name, parse_unfinished_name
 from ..._core.archive.listing import Location
-from ..._core.backup.names import parse_backup_name
+from ..._core.backup.names import may_be_snapshot, parse_backup_name
 from ..backup.catalog import identify_backup
 from ..backup.snapshot_records import SUFFIX
 from .directory import IncrementPath
 
-_MAY_BE_SNAPSHOT = re.compile(r"\.db|snap", re.IGNORECASE)
 # A named backup may be in a directory with a large tree below it, such as a home directory.
 _LEVELS_BELOW_BACKUP = 3
 # Releases up to 0.7.0 kept encrypted copies in this subdirectory, which copies of a host's directory still have.
@@ -108,7 +107,7 @@ class BucketFiles:
             self.backups.append(path)
         elif parse_backup_name(entry.name, may_have_suffix=True) or parse_unfinished_name(entry.name):
             self.remnants.append(path)
-        elif _MAY_BE_SNAPSHOT.search(entry.name) and entry.is_file() and not path.endswith(SUFFIX):
+        elif may_be_snapshot(entry.name) and entry.is_file() and not path.endswith(SUFFIX):
             self.unknown.append(path)
 
 

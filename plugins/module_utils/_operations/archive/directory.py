@@ -14,7 +14,7 @@ import os
 import typing as t
 
 from ..._core.archive.increments import Name, parse_name
-from ..._core.backup.names import short_name
+from ..._core.backup.names import backups_by_short_name
 from ..host.atomic import remove
 
 
@@ -38,15 +38,6 @@ def _file_names(directory: str) -> list[str]:
         return [name for name in os.listdir(directory) if not name.startswith(".")]
     except FileNotFoundError:
         return []
-
-
-def backup_file(backup_name: str) -> str:
-    return f"{backup_name}.db"
-
-
-def backups_by_short_name(file_names: t.Iterable[str]) -> dict[str, str]:
-    """Returns the plain backups among a host's files, by the name with which those of their increments begin."""
-    return {short_name(name[: -len(".db")]): name for name in file_names if name.endswith(".db")}
 
 
 def remove_orphans(directory: str, spared_backup: str = "") -> None:

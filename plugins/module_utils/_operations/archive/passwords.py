@@ -10,6 +10,7 @@ import functools
 import os
 import typing as t
 
+from ..._core.backup.names import backups_by_short_name
 from ..._core.state.versions import minor_of
 from ..._formats.raft.committed import has_password, is_write
 from ..._formats.wire_format import Fields
@@ -17,7 +18,7 @@ from ..cluster.exceptions import Refused
 from ..data.database_file import read_database_file
 from ..host.atomic import remove
 from .capture import EndOfSeries
-from .directory import backups_by_short_name, find_increments
+from .directory import find_increments
 from .increment_file import DamagedIncrement, Increment
 
 

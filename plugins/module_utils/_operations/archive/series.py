@@ -10,14 +10,14 @@ import os
 import typing as t
 
 from ..._core.archive.increments import Base, Header, last_reachable
-from ..._core.backup.names import time_in_name
+from ..._core.backup.names import backup_file, time_in_name
 from ..._core.state.times import unix_time
 from ..._formats.raft.continuation import MissingEntries
 from ..data.data_dir import wal_directory
 from ..restore.history_check import database_difference, log_difference, read_ending
 from ..restore.member_logs import Paths
 from .capture import clock_offset
-from .directory import backup_file, find_increments
+from .directory import find_increments
 from .increment_file import DamagedIncrement, Increment
 from .state import State
 from .store import NewIncrement, Store

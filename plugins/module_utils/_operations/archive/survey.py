@@ -18,7 +18,7 @@ from ..._core.archive.histories import START_SECONDS, History, Series, Span, his
 from ..._core.archive.increments import Header, Name, parse_unfinished_name
 from ..._core.archive.states import furthest_states
 from ..._core.backup.later_writes import BACKUP, INCREMENT, RESTORE_MARGIN, UNLISTED, KnownState
-from ..._core.backup.names import BackupName, parse_backup_name, time_in_name
+from ..._core.backup.names import BackupName, backup_file, parse_backup_name, time_in_name, without_extension
 from ..._core.backup.snapshot_refusals import damaged
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.refusal import Refusal
@@ -89,7 +89,7 @@ class Survey:
                 by_backup.setdefault(prefix + series.file_name.stem, []).append(series)
         described = set()
         for path in sorted(self.files.backups):
-            own = by_backup.get(path.rpartition(".db")[0], ())
+            own = by_backup.get(without_extension(path), ())
             name = parse_backup_name(os.path.basename(path)) or BackupName("")
             # Two hosts may have uploaded to a name that has only the time.
             if len(own) == 1:
@@ -207,7 +207,7 @@ class Survey:
         self.damaged += [refusal.message for refusal in self._failures]
         base = first.base
         has_start = first.first <= base.raft_index + 1
-        file_name = parse_backup_name(f"{base.name}.db") or BackupName("")
+        file_name = parse_backup_name(backup_file(base.name)) or BackupName("")
         return Series(
             backup="",
             directory=os.path.dirname(stem),

@@ -18,7 +18,7 @@ import tempfile
 import time
 import typing as t
 
-from ..._core.backup.names import CONTROLLER, BackupName, short_name, taker_name
+from ..._core.backup.names import CONTROLLER, PLAIN_EXTENSION, BackupName, short_name, taker_name
 from ..._core.backup.snapshot_refusals import unusable_path
 from ..._core.backup.snapshots import SECONDS_PER_DAY, Retention, Snapshot, StoredSnapshot, expired_snapshots
 from ..._core.state.model import hex_id
@@ -145,7 +145,7 @@ def location_digest(directory: str) -> str:
 def store_snapshot(
     snapshot: Snapshot,
     directory: str,
-    extension: str = catalog.PLAIN_EXTENSION,
+    extension: str = PLAIN_EXTENSION,
     name: BackupName | None = None,
     **details: t.Any,
 ) -> Snapshot:

@@ -15,14 +15,13 @@ import typing as t
 from pathlib import Path
 from stat import S_ISREG
 
+from ..._core.backup.names import PLAIN_EXTENSION
 from ..._core.records.snapshots import FoundFile, ListedBackup, Listing, ReplayOrigin, SavedReplay
 from ..._core.state.model import hex_id
 from ..data.database_file import raft_index_of
 from ..data.member_data import stored_key_count
 from .snapshot_records import SUFFIX, Record, parse_time, read_record
 
-PLAIN_EXTENSION = ".db"
-ENCRYPTED_EXTENSION = ".db.age"
 # Counting reads a whole file, so the older ones of many large backups get no count.
 _COUNT_SECONDS = 10
 _CHECKSUM_CHARS = 8

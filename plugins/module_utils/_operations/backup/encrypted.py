@@ -13,7 +13,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..._core.backup.encryption import unusable_identity
-from ..._core.backup.names import parse_backup_name
+from ..._core.backup.names import ENCRYPTED_EXTENSION, parse_backup_name
 from ..._core.backup.snapshots import Snapshot
 from ..cluster.exceptions import Refused
 from ..data.database_file import read_database_file
@@ -53,7 +53,7 @@ def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[s
             "origin": content.origin if content else "",
         }
         encrypted = snapshot._replace(path=path, sha256=encrypting.result(), size=os.path.getsize(path))
-        return store_snapshot(encrypted, directory, catalog.ENCRYPTED_EXTENSION, name, **details)
+        return store_snapshot(encrypted, directory, ENCRYPTED_EXTENSION, name, **details)
 
 
 def _encrypt(source: str, target: str, recipients: t.Sequence[str]) -> str:

@@ -8,6 +8,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names imp
     CONTROLLER,
     HOST,
     BackupName,
+    backup_file,
+    backups_by_short_name,
+    may_be_snapshot,
     parse_backup_name,
     short_name,
     taker_name,
@@ -90,3 +93,14 @@ def test_taker_has_eight_digits(kind, digits, expected):
 )
 def test_time_in_a_name(file_name, expected):
     assert time_in_name(file_name) == expected
+
+
+def test_increments_find_only_a_plain_backup_by_its_short_name():
+    names = [backup_file(STEM), backup_file(TIME), f"{TIME}_2.db.age", f"{TIME}_3.db.json"]
+
+    assert backups_by_short_name(names) == {f"{TIME}.c1": f"{STEM}.db", TIME: f"{TIME}.db"}
+
+
+@pytest.mark.parametrize(("file_name", "expected"), [("etcd.DB.gz", True), ("Snapshot-1", True), ("notes.txt", False)])
+def test_name_of_another_tools_snapshot(file_name, expected):
+    assert may_be_snapshot(file_name) is expected
