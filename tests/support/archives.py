@@ -89,7 +89,7 @@ class ArchivingHost:
 def collect_for(backup: Path, bundle: Path, until: str = "end", identity: Path | None = None) -> dict[str, Any]:
     """Bundles the increments in and below the directory of a plain backup, and describes the archive."""
     member_ids = [hex_id(member.member_id) for member in read_snapshot(str(backup)).members or ()]
-    request = ChainRequest(str(backup), str(backup.parent), Wanted(backup.name, member_ids, "", 0), until, False)
+    request = ChainRequest(str(backup), str(backup.parent), Wanted(backup.name, member_ids, "", None), until, False)
     key = Identity(str(identity), lambda path: Path(path).read_text()) if identity else NO_IDENTITY
     bundle.unlink(missing_ok=True)
     series = BucketFiles().add_tree(str(backup.parent)).increments

@@ -36,7 +36,7 @@ class Series(t.NamedTuple):
 
     `stem` is the part that the increments' paths share. `last_index` is the last entry in their names, even if that
     file is damaged. `revision` may be lower than the backup's unless `is_after_gap`, and is 0 if unknown. `file_name`
-    has what the backup's name says.
+    has what the backup's name says. A series without a valid time sorts first, with `taken_at` 0.
     """
 
     backup: str
@@ -56,11 +56,11 @@ class Series(t.NamedTuple):
     spans: tuple[Span, ...] = ()
 
     @property
-    def clock(self) -> str:
-        """The host whose clock has given the times, or an empty string if it is unknown."""
+    def clock(self) -> str | None:
+        """The host whose clock has given the times, or None if it is unknown."""
         if self.member_id:
             return taker_name(HOST, self.member_id)
-        return self.file_name.taker if self.file_name.taker.startswith(HOST) else ""
+        return self.file_name.taker if self.file_name.taker.startswith(HOST) else None
 
     @property
     def ends_at(self) -> float:

@@ -17,7 +17,7 @@ _EARLIER_INCREMENTS = 20
 
 
 class Wanted(t.NamedTuple):
-    """The backup that is being restored. Without a metadata record, `cluster_id` is empty and `taken_at` is 0.
+    """The backup that is being restored. Without a metadata record, `cluster_id` is empty and `taken_at` is None.
 
     `is_alone` says that the increments are known to be of no other cluster with the same IDs.
     """
@@ -25,7 +25,7 @@ class Wanted(t.NamedTuple):
     file_name: str
     member_ids: t.Sequence[str]
     cluster_id: str
-    taken_at: float
+    taken_at: float | None
     is_alone: bool = False
 
 
@@ -111,6 +111,7 @@ class IncrementSelection:
         """
         if self.is_own(name) or (end and name.series == end.name.series):
             return True
+        backup_time: float | None
         if end:
             backup_name = short_name(end.base.name)
             backup_time = end.base.finished_at
@@ -125,4 +126,4 @@ class IncrementSelection:
         if not is_of_member and header.cluster_id != cluster_id:
             return False
         # An earlier cluster with the same IDs may have reached higher indexes.
-        return header.not_after >= backup_time
+        return backup_time is None or header.not_after >= backup_time

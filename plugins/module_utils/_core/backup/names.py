@@ -118,10 +118,16 @@ def taker_name(kind: str, digits: str) -> str:
     return kind + digits.zfill(_TAKER_DIGITS)[:_TAKER_DIGITS]
 
 
-def time_in_name(file_name: str) -> float:
-    """Returns the Unix time after which a backup's file is named, or 0 if it has another name."""
+def time_in_name(file_name: str) -> float | None:
+    """Returns the Unix time after which a backup's file is named, or None if it has another name."""
     match = _TIME_PARTS.search(file_name)
     try:
-        return unix_time(":".join(match.groups())) if match else 0
+        return unix_time(":".join(match.groups())) if match else None
     except ValueError:
-        return 0
+        return None
+
+
+def is_named_since(file_name: str, since: float | None) -> bool:
+    """Returns whether a file's name has a Unix time from `since` on. Without that limit, any name counts."""
+    taken_at = time_in_name(file_name)
+    return not since or (taken_at is not None and taken_at >= since)

@@ -145,10 +145,10 @@ class Bucket:
             cluster_id=named.cluster_id, raft_index=named.raft_index, taken_at=named.time
         )
         stems = [series.stem for series in history.series if series.stem]
-        stems += self.survey.unidentified_of(named.member_ids, 0)
+        stems += self.survey.unidentified_of(named.member_ids)
         if not stems:
             return None
-        wanted = Wanted(os.path.basename(path), named.member_ids, named.cluster_id, named.time)
+        wanted = Wanted(os.path.basename(path), named.member_ids, named.cluster_id, named.time or None)
         request = ChainRequest(snapshot.path, self.location.directory, wanted, until, stops_at_target)
         return self._bundle(backup, snapshot, request, stems, tempfile.mkdtemp(dir=self.survey.work))
 
@@ -169,7 +169,8 @@ class Bucket:
 
     def _unread(self, since: float = 0, member_ids: t.Container[str] = ()) -> list[Refusal]:
         """Returns why directories, and files from this time on, cannot be read. Omits these members' increments."""
-        files = [file for file in self.survey.unread if not (0 < file.taken_at < since or file.member_id in member_ids)]
+        recent = [file for file in self.survey.unread if file.taken_at is None or file.taken_at >= since]
+        files = [file for file in recent if file.member_id not in member_ids]
         directories = [path_error(path, error).refusal for path, error in self.survey.files.unreadable.items()]
         return [*directories, *(file.refusal for file in files)]
 

@@ -75,7 +75,8 @@ class _Collector:
         """Compares a chain with the cluster's other increments. Warns of those of other clusters with its IDs."""
         unused = self._unused_headers(chain)
         conflicts = list(ChainComparison(chain, self._found, self._selection).among(unused))
-        related = of_same_lifetime(unused, chain.headers, chain.start, self._selection.taken_at)
+        # A backup of unknown age may precede any increment.
+        related = of_same_lifetime(unused, chain.headers, chain.start, self._selection.taken_at or 0)
         for conflict in conflicts:
             if conflict.rival not in related:
                 self._warn_of_series(conflict.rival.name)

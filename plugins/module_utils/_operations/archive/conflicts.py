@@ -67,8 +67,9 @@ class ChainComparison:
         if header.last > chain.start:
             meets_backup = header.first <= (chain.start + 1 if header.previous_digest else chain.start)
             return meets_backup and not chain.continues_backup(header)
+        taken_at = self._selection.taken_at
         # The backup's time is rounded down. An increment that was saved after it must have all its writes.
-        if not 0 < self._selection.taken_at < header.not_after - 1:
+        if taken_at is None or header.not_after - 1 <= taken_at:
             return False
         checkpoint = header.checkpoint
         if checkpoint and checkpoint.index == header.last and checkpoint.revision != chain.ending.revision:

@@ -73,7 +73,7 @@ def rewind_series(state: State, store: Store, data_dir: str, wal_dir: str) -> St
         position=None,
         last_write=index,
         last_digest=digest,
-        saved_until=min(state.saved_until, time_in_name(base.name)),
+        saved_until=min(state.saved_until, time_in_name(base.name) or 0),
         revision=ending.revision,
     )
 

@@ -18,7 +18,14 @@ from ..._core.archive.histories import START_SECONDS, History, Series, Span, his
 from ..._core.archive.increments import Header, Name, parse_unfinished_name
 from ..._core.archive.states import furthest_states
 from ..._core.backup.later_writes import BACKUP, INCREMENT, RESTORE_MARGIN, UNLISTED, KnownState
-from ..._core.backup.names import BackupName, backup_file, parse_backup_name, time_in_name, without_extension
+from ..._core.backup.names import (
+    BackupName,
+    backup_file,
+    is_named_since,
+    parse_backup_name,
+    time_in_name,
+    without_extension,
+)
 from ..._core.backup.snapshot_refusals import damaged
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.refusal import Refusal
@@ -46,7 +53,7 @@ _ATTEMPTS = 3
 class Unread(t.NamedTuple):
     """Files that may be intact but cannot be read, with the time and any member ID in their names."""
 
-    taken_at: float
+    taken_at: float | None
     refusal: Refusal
     member_id: str = ""
     path: str = ""
@@ -60,7 +67,7 @@ class Survey:
     series. Backups from before the Unix time `since` are left out if only their content would describe them.
     """
 
-    def __init__(self, files: BucketFiles, identity: Identity, work: str, since: float = 0) -> None:
+    def __init__(self, files: BucketFiles, identity: Identity, work: str, since: float | None = None) -> None:
         self.files = files
         self.identity = identity
         self.work = work
@@ -79,7 +86,7 @@ class Survey:
             with contextlib.suppress(Refused, OSError):
                 self.strays.append(self._read_other_snapshot(path))
 
-    def _add_series(self, since: float) -> None:
+    def _add_series(self, since: float | None) -> None:
         """Describes each series of increments together with its backup, and then the other backups."""
         by_backup: dict[str, list[Series]] = {}
         for stem in sorted(self.files.increments):
@@ -97,7 +104,7 @@ class Survey:
                 described.add(own[0].stem)
             elif name.cluster_id:
                 self.series.append(series_of(path, name, [name.member_id]))
-            elif not name.time or time_in_name(name.time) >= since:
+            elif not name.time or is_named_since(name.time, since):
                 self._add_backup(path)
         self.series += [series for own in by_backup.values() for series in own if series.stem not in described]
 
@@ -153,10 +160,10 @@ class Survey:
             if state.path.startswith(own) or state.is_same_cluster(named) or named.is_replaced_by(state)
         ]
 
-    def unidentified_of(self, member_ids: t.Container[str], since: float) -> list[str]:
+    def unidentified_of(self, member_ids: t.Container[str], since: float | None = None) -> list[str]:
         """Returns the stems of these members' series, from this time on, of which no increment can be read."""
         named = self._unidentified.items()
-        return [stem for stem, name in named if name.member_id in member_ids and time_in_name(name.backup) >= since]
+        return [stem for stem, name in named if name.member_id in member_ids and is_named_since(name.backup, since)]
 
     def increments(self, stems: t.Iterable[str]) -> FoundIncrements:
         """Returns the increments of these series."""
@@ -211,7 +218,7 @@ class Survey:
         return Series(
             backup="",
             directory=os.path.dirname(stem),
-            taken_at=time_in_name(base.name),
+            taken_at=time_in_name(base.name) or 0,
             finished_at=base.finished_at,
             raft_index=base.raft_index,
             revision=file_name.revision or (first.since if has_start else 0),
@@ -262,7 +269,7 @@ class Survey:
         """Describes a backup by its record, or else by its content. Raises Refused and OSError."""
         backup = identify_backup(path)
         record = backup.record if backup else None
-        taken_at = backup.taken if backup else time_in_name(os.path.basename(path))
+        taken_at = backup.taken if backup else time_in_name(os.path.basename(path)) or 0
         if record and record.raft_index:
             state = _unread_state(path)._replace(origin_text=record.origin or "")
         else:
@@ -284,7 +291,7 @@ class Survey:
 
 def series_of(path: str, name: BackupName, member_ids: t.Iterable[str]) -> Series:
     """Returns the series of a backup that has no increments."""
-    taken_at = time_in_name(name.time)
+    taken_at = time_in_name(name.time) or 0
     return Series(
         backup=path,
         directory=os.path.dirname(path),
@@ -306,7 +313,7 @@ def _increment_state(path: str, name: Name) -> KnownState:
 def _unread_state(path: str) -> KnownState:
     """Returns what the name or else the record of a backup shows. That may be only a time."""
     name = parse_backup_name(os.path.basename(path), may_have_suffix=True) or BackupName("")
-    state = KnownState(BACKUP, path, name.cluster_id, time=time_in_name(name.time))
+    state = KnownState(BACKUP, path, name.cluster_id, time=time_in_name(name.time) or 0)
     if name.cluster_id:
         position = {field: getattr(name, field) for field in ("raft_index", "term", "revision", "auth_revision")}
         return state._replace(member_ids=(name.member_id,), **position)

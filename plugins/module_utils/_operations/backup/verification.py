@@ -138,9 +138,12 @@ def _with_record(snapshot: Snapshot) -> Snapshot:
 def with_name(snapshot: Snapshot, path: str) -> Snapshot:
     """Returns a snapshot that has no record with the metadata in the file name of `path`, if that fits its content."""
     name = parse_backup_name(os.path.basename(path))
-    if snapshot.taken_at or not (name and name.revision in (0, snapshot.revision) and time_in_name(name.time)):
+    if snapshot.taken_at or name is None or name.revision not in (0, snapshot.revision):
         return snapshot
-    taken_at = time_text(time_in_name(name.time))
+    seconds = time_in_name(name.time)
+    if seconds is None:
+        return snapshot
+    taken_at = time_text(seconds)
     if not name.cluster_id:
         return snapshot._replace(taken_at=taken_at)
     return snapshot._replace(cluster_id=name.cluster_id, taken_at=taken_at, is_stale=name.is_stale)

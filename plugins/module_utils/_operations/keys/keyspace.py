@@ -125,15 +125,13 @@ class Keyspace:
                 return
             start = max(result.found) + b"\0"
 
-    def put(self, batch: t.Sequence[Record]) -> int:
+    def put(self, batch: t.Sequence[Record]) -> int | None:
         """Writes the records in one transaction, provided that each key is still at its record's `mod_revision`.
 
-        Returns the revision of the writes, or 0 if one of these guards has failed. The guards make a retry safe.
+        Returns the revision of the writes, or None if one of these guards has failed. The guards make a retry safe.
         """
         result = self._txn(transactions.put_guarded(batch))
-        if not result.succeeded:
-            return 0
-        return result.revision
+        return result.revision if result.succeeded else None
 
     def was_written(self, key: bytes, revision: int) -> bool:
         """Returns whether the history has a put of the key at this revision; True if the revision is compacted."""

@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.incremen
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.selection import IncrementSelection, Wanted
 
 END = Header(Base("day2", 10, "", 200), "c1", "a1", 11, 20, "", "", 200, 210, clock_stepped_back=False)
-WANTED = Wanted("day2.db", ["a1", "a2"], "", 0)
+WANTED = Wanted("day2.db", ["a1", "a2"], "", None)
 
 
 @pytest.mark.parametrize(
@@ -54,10 +54,10 @@ def test_increments_after_a_gap_are_not_reachable():
 @pytest.mark.parametrize(
     ("file_name", "recorded", "expected"),
     [
-        ("n1-1970-01-01T01-01-01Z_2.db.age", 0, 3661),
+        ("n1-1970-01-01T01-01-01Z_2.db.age", None, 3661),
         ("1970-01-01T01-01-01Z.db", 5, 5),
-        ("1970-13-41T01-01-01Z.db", 0, 0),
-        ("monday.db", 0, 0),
+        ("1970-13-41T01-01-01Z.db", None, None),
+        ("monday.db", None, None),
     ],
 )
 def test_backup_without_a_record_is_dated_by_its_name(file_name, recorded, expected):

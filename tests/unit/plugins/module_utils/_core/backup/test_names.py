@@ -10,6 +10,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names imp
     BackupName,
     backup_file,
     backups_by_short_name,
+    is_named_since,
     may_be_snapshot,
     parse_backup_name,
     short_name,
@@ -89,10 +90,23 @@ def test_taker_has_eight_digits(kind, digits, expected):
 
 @pytest.mark.parametrize(
     ("file_name", "expected"),
-    [(f"n1-{STEM}.db", 1_800_000_010), (f"{TIME}_2", 1_800_000_010), ("2027-13-41T08-00-10Z.db", 0), ("monday.db", 0)],
+    [
+        (f"n1-{STEM}.db", 1_800_000_010),
+        (f"{TIME}_2", 1_800_000_010),
+        ("2027-13-41T08-00-10Z.db", None),
+        ("monday.db", None),
+    ],
 )
 def test_time_in_a_name(file_name, expected):
     assert time_in_name(file_name) == expected
+
+
+@pytest.mark.parametrize(
+    ("file_name", "since", "expected"),
+    [(STEM, 1_800_000_010, True), (STEM, 1_800_000_011, False), ("monday.db", 1, False), ("monday.db", None, True)],
+)
+def test_name_must_have_a_time_only_if_there_is_a_limit(file_name, since, expected):
+    assert is_named_since(file_name, since) is expected
 
 
 def test_increments_find_only_a_plain_backup_by_its_short_name():
