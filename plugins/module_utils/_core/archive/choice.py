@@ -9,10 +9,11 @@ import typing as t
 
 from ..backup.later_writes import KnownState
 from ..backup.point_in_time import END
+from ..backup.snapshot_refusals import DAMAGE_CODES
 from ..records.snapshots import ArchiveData, MomentData
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Text, advise
+from ..refusals.advice import Text, advise, in_order
 from ..refusals.refusal import Refusal
 from ..state.times import utc_text
 from .histories import ClusterHistories, History, Series
@@ -20,6 +21,15 @@ from .increments import Header
 from .listing import Location
 from .periods import last_saved_index, periods_of
 from .target import target_time
+
+
+class Unread(t.NamedTuple):
+    """Files that may be intact but cannot be read, with the time and any member ID in their names."""
+
+    taken_at: float | None
+    refusal: Refusal
+    member_id: str = ""
+    path: str = ""
 
 
 def choose_cluster(
@@ -45,10 +55,23 @@ def choose_cluster(
         problem = f"no cluster {location.label}"
     else:
         problem = f"the files of {count} clusters, and nothing shows which one to restore"
-    return Refusal(codes.AMBIGUOUS_SOURCE, f"{location.directory} has {problem}", name_a_cluster(location))
+    return Refusal(codes.AMBIGUOUS_SOURCE, f"{location.directory} has {problem}", _name_a_cluster(location))
 
 
-def name_a_cluster(location: Location) -> Text:
+def unread_since(files: t.Iterable[Unread], since: float, member_ids: t.Container[str]) -> list[Refusal]:
+    """Returns why the files that may be from the Unix time `since` on are unread. Omits these members' increments."""
+    recent = (file for file in files if file.taken_at is None or file.taken_at >= since)
+    return [file.refusal for file in recent if file.member_id not in member_ids]
+
+
+def unread_refusal(cause: Refusal, location: Location) -> Refusal:
+    """Returns the refusal to choose a cluster while a file that cannot be read may be of a later one."""
+    message = f"{cause.message}, and it may have later writes than the other files"
+    steps = in_order(cause.next_step, "If it is of another cluster: " + _name_a_cluster(location))
+    return cause._replace(message=message, next_step=steps)
+
+
+def _name_a_cluster(location: Location) -> Text:
     return advise("Name one of the listed clusters with {}.", terms.setting("src", f"{location.directory}@CLUSTER"))
 
 
@@ -64,7 +87,7 @@ def choose_history(cluster: ClusterHistories, until: str, location: Location) ->
     holders = [history for history in begun if any(series.last_index >= index for series in history.series)]
     if len(holders) > 1 and holders[-1].label != location.label:
         message = f"{' and '.join(history.label for history in holders)} each have an entry {index}"
-        return Refusal(codes.AMBIGUOUS_SOURCE, message, name_a_cluster(location))
+        return Refusal(codes.AMBIGUOUS_SOURCE, message, _name_a_cluster(location))
     # A member's WAL may have an entry beyond the increments.
     return (holders or begun or cluster)[-1]
 
@@ -181,6 +204,27 @@ def is_final(archive: ArchiveData, until: str) -> bool:
         is_reached = not archive["gap"] or (until != END and int(until) <= archive["last_index"])
     # An older backup would have to cross the same gap, unless that is at this one's start or is a fork.
     return is_reached or bool(archive["count"] and not archive["is_ambiguous"])
+
+
+def best_attempt(archives: t.Sequence[ArchiveData], until: str) -> int:
+    """Returns the position of the increments that get closest to the target. Those of the latest backup are first."""
+    if not is_final(archives[-1], until):
+        return 0
+    if archives[-1]["gap"] and until == END:
+        reaches = [(not archive["is_ambiguous"], archive["last_index"]) for archive in archives]
+        return reaches.index(max(reaches))
+    return len(archives) - 1
+
+
+def is_damage(refusal: Refusal, backup: Series) -> bool:
+    """Returns whether a backup is damaged. A damaged header looks like a wrong key, but not if the increments fit."""
+    return refusal.code in DAMAGE_CODES or (bool(backup.spans) and refusal.code == codes.IDENTITY_UNUSABLE)
+
+
+def is_overwritten(backup: Series, history: History, member_ids: t.Iterable[str]) -> bool:
+    """Returns whether a file with these members is another cluster's, and not the backup that increments describe."""
+    # Increments describe a backup by its name, which another cluster has too if it is only a time.
+    return bool(backup.stem) and not backup.file_name.cluster_id and history.member_ids.isdisjoint(member_ids)
 
 
 def no_backup_refusal(history: History, until: str, location: Location) -> Refusal:

@@ -7,9 +7,15 @@ from __future__ import annotations
 
 import typing as t
 
+from ..backup.later_writes import KnownState, later_states, later_writes_refusal, latest_source
+from ..backup.point_in_time import END, entry_not_committed
+from ..records.snapshots import ArchiveData
 from ..refusals import refusal as codes
-from ..refusals.refusal import Refusal
+from ..refusals.refusal import Refusal, run_checks
+from ..state.versions import minor_of
 from .histories import Series
+from .states import replayed_state
+from .target import fork_refusal, gap_refusal, resolve_restore_target
 
 
 class DrillData(t.TypedDict):
@@ -24,6 +30,41 @@ class DrillData(t.TypedDict):
     key_count: int | None
     ends_at: str
     age: int
+
+
+def target_index(until: str, archive: ArchiveData) -> int | Refusal:
+    """Returns the entry that a target selects, or a refusal unless the increments reach it."""
+    target = resolve_restore_target(until, archive)
+    if isinstance(target, Refusal):
+        return target
+    index = archive["known_index"] if target == END else int(target)
+    if index <= archive["last_index"]:
+        return index
+    if archive["gap"]:
+        return gap_refusal(archive, archive["last_index"])
+    return entry_not_committed(index, archive["last_index"])
+
+
+def check_complete(
+    backup: KnownState,
+    archive: ArchiveData,
+    known: t.Sequence[KnownState],
+    accept: t.Sequence[str],
+    is_file: t.Callable[[str], bool],
+) -> tuple[str, ...] | Refusal:
+    """Refuses a replay to the end if other files show writes that it would lack. Returns warnings if accepted."""
+    later = later_states(replayed_state(backup, archive), known)
+    source = latest_source(later, known)
+    # A drill takes only a directory.
+    playbook = "restore" if source and is_file(source["restore_from"]) else ""
+    refusal = later_writes_refusal(later, source, accept, playbook) if later else None
+    return run_checks([lambda: fork_refusal(archive, accept), lambda: refusal], accept)
+
+
+def version_warnings(cluster_version: str | None, binary_version: str) -> list[str]:
+    if cluster_version and minor_of(cluster_version) != minor_of(binary_version):
+        return [f"etcd {binary_version} has replayed the data of a cluster with version {cluster_version}."]
+    return []
 
 
 def summary(drill: DrillData) -> str:

@@ -55,6 +55,13 @@ class Name(t.NamedTuple):
         return self.first <= index <= self.last
 
 
+class IncrementPath(t.NamedTuple):
+    """A file of archived WAL entries: its parsed name and its path."""
+
+    name: Name
+    path: str
+
+
 class Base(t.NamedTuple):
     """The backup that a series of increments continues.
 
@@ -97,6 +104,11 @@ class Header(t.NamedTuple):
     def name(self) -> Name:
         name = Name(short_name(self.base.name), self.member_id, self.first, self.last)
         return name._replace(digest=self.last_digest[:_DIGEST_DIGITS]) if name.cluster_id else name
+
+    @property
+    def last_revision(self) -> int | None:
+        """The revision after the entry `last`, or None if the checkpoint does not show it."""
+        return self.checkpoint.revision if self.checkpoint and self.checkpoint.index >= self.last else None
 
 
 def parse_name(file_name: str) -> Name | None:

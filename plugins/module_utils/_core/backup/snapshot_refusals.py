@@ -9,6 +9,8 @@ from ..refusals import refusal as codes
 from ..refusals.advice import Advice
 from ..refusals.refusal import Refusal
 
+# These show that a file is damaged. After any other refusal, it may be intact.
+DAMAGE_CODES = (codes.SNAPSHOT_DAMAGED, codes.NOT_A_SNAPSHOT, codes.RECORD_UNREADABLE)
 _USE_ANOTHER = "Use another snapshot"
 
 

@@ -10,6 +10,7 @@ import tempfile
 import typing as t
 
 from ..._core.archive import choice
+from ..._core.archive.description import series_of_backup
 from ..._core.archive.histories import ClusterHistories, History, Series, clusters_of
 from ..._core.archive.increments import Header
 from ..._core.archive.listing import Location
@@ -23,7 +24,7 @@ from ..._core.backup.snapshot_refusals import damaged
 from ..._core.backup.snapshots import Snapshot
 from ..._core.records.snapshots import ArchiveData
 from ..._core.refusals import refusal as codes
-from ..._core.refusals.advice import advise, in_order
+from ..._core.refusals.advice import advise
 from ..._core.refusals.refusal import Refusal
 from ..._core.refusals.terms import option
 from ..._core.state.model import hex_id
@@ -40,7 +41,7 @@ from .bucket_files import BucketFiles
 from .chain import ChainRequest
 from .collect import collect
 from .found_increments import FoundIncrements
-from .survey import DAMAGE, Survey, series_of
+from .survey import Survey
 
 # Each reads a backup and up to a day's increments.
 _MAX_ATTEMPTS = 6
@@ -112,7 +113,7 @@ class Bucket:
             try:
                 attempts.append(self._attempt(history, backup, until, reads_all, stops_at_target))
             except Refused as refused:
-                if not _is_damage(refused.refusal, backup):
+                if not choice.is_damage(refused.refusal, backup):
                     raise
                 self.survey.damaged.append(refused.refusal.message)
                 self.survey.damaged_backups.add(backup.backup)
@@ -141,7 +142,7 @@ class Bucket:
         related = [history for history in self.survey.histories if named.is_same_cluster(history_state(history))]
         # A cluster that was created again has the same IDs, so the content of the increments must decide.
         history = History("", [series for part in related for series in part.series])
-        backup = series_of(path, BackupName(""), named.member_ids)._replace(
+        backup = series_of_backup(path, os.path.dirname(path), BackupName(""), named.member_ids)._replace(
             cluster_id=named.cluster_id, raft_index=named.raft_index, taken_at=named.time
         )
         stems = [series.stem for series in history.series if series.stem]
@@ -160,19 +161,13 @@ class Bucket:
         # Unread increments of the cluster's own members count as a gap, unless another host has their writes.
         unread = self._unread(cluster[-1].begins_at, cluster[-1].member_ids)
         if unread and not self.location.label:
-            message = f"{unread[0].message}, and it may have later writes than the other files"
-            steps = in_order(
-                unread[0].next_step, "If it is of another cluster: " + choice.name_a_cluster(self.location)
-            )
-            raise Refused(unread[0]._replace(message=message, next_step=steps))
+            raise Refused(choice.unread_refusal(unread[0], self.location))
         return cluster
 
     def _unread(self, since: float = 0, member_ids: t.Container[str] = ()) -> list[Refusal]:
         """Returns why directories, and files from this time on, cannot be read. Omits these members' increments."""
-        recent = [file for file in self.survey.unread if file.taken_at is None or file.taken_at >= since]
-        files = [file for file in recent if file.member_id not in member_ids]
         directories = [path_error(path, error).refusal for path, error in self.survey.files.unreadable.items()]
-        return [*directories, *(file.refusal for file in files)]
+        return [*directories, *choice.unread_since(self.survey.unread, since, member_ids)]
 
     def _attempt(self, history: History, backup: Series, until: str, reads_all: bool, stops: bool) -> Selected:
         """Verifies one backup, and bundles the increments that continue it in a new directory."""
@@ -208,14 +203,9 @@ class Bucket:
 
     def _keep_best(self, attempts: t.Sequence[Selected], until: str) -> Selected:
         """Returns the attempt that gets closest to the target, and deletes the files of the others."""
-        best = attempts[-1]
-        if not choice.is_final(best.archive, until):
-            best = attempts[0]
-        elif best.archive["gap"] and until == END:
-            best = max(
-                attempts, key=lambda attempt: (not attempt.archive["is_ambiguous"], attempt.archive["last_index"])
-            )
-        for attempt in attempts[: attempts.index(best)]:
+        position = choice.best_attempt([attempt.archive for attempt in attempts], until)
+        best = attempts[position]
+        for attempt in attempts[:position]:
             cause = attempt.archive["gap"] or "no increment shows that it precedes the target"
             self._skipped.append(f"The later backup {attempt.path} is not used: {cause}.")
         for attempt in attempts:
@@ -255,11 +245,6 @@ def _first_write(found: FoundIncrements, header: Header) -> int:
         return int(next(increment.entries())["Index"])
 
 
-def _is_damage(refusal: Refusal, backup: Series) -> bool:
-    """Returns whether a backup is damaged. A damaged header looks like a wrong key, but not if the increments fit."""
-    return refusal.code in DAMAGE or (bool(backup.spans) and refusal.code == codes.IDENTITY_UNUSABLE)
-
-
 def _verify_backup(backup: Series, history: History, directory: str, identity: Identity) -> Snapshot:
     """Verifies a backup, which it decrypts into `directory` if needed. Adds what its missing record would say."""
     path = backup.backup
@@ -267,8 +252,7 @@ def _verify_backup(backup: Series, history: History, directory: str, identity: I
     with refusals_naming(plain, path):
         snapshot = read_snapshot(plain, counts_keys=True)
     member_ids = {hex_id(member.member_id) for member in snapshot.members or ()}
-    # Increments describe a backup by its name, which another cluster has too if it is only a time.
-    if backup.stem and not backup.file_name.cluster_id and member_ids.isdisjoint(history.member_ids):
+    if choice.is_overwritten(backup, history, member_ids):
         raise Refused(damaged(path, "a backup of another cluster has overwritten it"))
     return snapshot._replace(
         cluster_id=snapshot.cluster_id or history.cluster_id or None,

@@ -8,32 +8,19 @@ from __future__ import annotations
 import math
 import os
 import re
-import typing as t
 
-from ..._core.archive.increments import Name, entries_in_name, parse_name, parse_unfinished_name
+from ..._core.archive.description import ListedIncrement
+from ..._core.archive.increments import entries_in_name, parse_unfinished_name
 from ..._core.archive.listing import Location
 from ..._core.backup.names import may_be_snapshot, parse_backup_name
 from ..backup.catalog import identify_backup
 from ..backup.snapshot_records import SUFFIX
-from .directory import IncrementPath
 
 # A named backup may be in a directory with a large tree below it, such as a home directory.
 _LEVELS_BELOW_BACKUP = 3
 # Releases up to 0.7.0 kept encrypted copies in this subdirectory, which copies of a host's directory still have.
 _ENCRYPTED = "encrypted"
 _LABEL = re.compile(r"[0-9a-f]{1,16}(-\S+)?")
-
-
-class File(t.NamedTuple):
-    """An increment with the entries `first` to `last`. `tail` is the part of its path after the stem of its series."""
-
-    first: int
-    last: int
-    tail: str
-
-    def found(self, stem: str) -> IncrementPath:
-        path = stem + self.tail
-        return IncrementPath(t.cast(Name, parse_name(path)), path)
 
 
 class BucketFiles:
@@ -45,7 +32,7 @@ class BucketFiles:
 
     def __init__(self) -> None:
         self.backups: list[str] = []
-        self.increments: dict[str, list[File]] = {}
+        self.increments: dict[str, list[ListedIncrement]] = {}
         self.remnants: list[str] = []
         self.unknown: list[str] = []
         self.unreadable: dict[str, OSError] = {}
@@ -101,7 +88,7 @@ class BucketFiles:
         entries = entries_in_name(entry.name)
         if entries and not is_hidden:
             # Only the tail is kept for each of what may be a million files.
-            file = File._make(entries)
+            file = ListedIncrement._make(entries)
             self.increments.setdefault(path[: -len(file.tail)], []).append(file)
         elif not is_hidden and _is_backup(path):
             self.backups.append(path)

@@ -109,7 +109,7 @@ class _Collector:
             "last_index": chain.reached,
             "last_digest": last.last_digest if last else "",
             "last_term": last.term if last else chain.ending.term,
-            "revision": _revision_at_end(last) if last else chain.ending.revision,
+            "revision": (last.last_revision or 0) if last else chain.ending.revision,
             "current_at": chain.current_at,
             "begins_at": chain.timeline.begins_at,
             "ends_at": chain.timeline.ends_at,
@@ -137,9 +137,3 @@ class _Collector:
         warning = f"The increments {name.backup}.{name.member_id}.* do not continue this backup."
         if warning not in self.warnings:
             self.warnings.append(warning)
-
-
-def _revision_at_end(header: Header) -> int:
-    """Returns the revision after an increment's last entry, or 0 if unknown."""
-    checkpoint = header.checkpoint
-    return checkpoint.revision if checkpoint and checkpoint.index >= header.last else 0

@@ -13,16 +13,9 @@ import fcntl
 import os
 import typing as t
 
-from ..._core.archive.increments import Name, parse_name
+from ..._core.archive.increments import IncrementPath, parse_name
 from ..._core.backup.names import backups_by_short_name
 from ..host.atomic import remove
-
-
-class IncrementPath(t.NamedTuple):
-    """A file of archived WAL entries: its parsed name and its path."""
-
-    name: Name
-    path: str
 
 
 def find_increments(directory: str) -> t.Iterator[IncrementPath]:

@@ -9,11 +9,10 @@ import contextlib
 import os
 import typing as t
 
-from ..._core.archive.increments import Header, Name
+from ..._core.archive.increments import Header, IncrementPath, Name
 from ..backup.age import is_encrypted
 from ..backup.encrypted import Identity, decrypt
 from ..cluster.exceptions import Refused
-from .directory import IncrementPath
 from .increment_file import DamagedIncrement, Increment
 
 

@@ -10,24 +10,31 @@ describes it, or for the origin of a restored cluster.
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import tempfile
 import typing as t
 
-from ..._core.archive.histories import START_SECONDS, History, Series, Span, histories_of
-from ..._core.archive.increments import Header, Name, parse_unfinished_name
+from ..._core.archive.choice import Unread
+from ..._core.archive.description import (
+    ListedIncrement,
+    backup_state,
+    increment_state,
+    series_of_backup,
+    series_of_increments,
+)
+from ..._core.archive.histories import History, Series, histories_of
+from ..._core.archive.increments import Header, IncrementPath, Name, parse_unfinished_name
 from ..._core.archive.states import furthest_states
-from ..._core.backup.later_writes import BACKUP, INCREMENT, RESTORE_MARGIN, UNLISTED, KnownState
+from ..._core.backup.later_writes import BACKUP, RESTORE_MARGIN, UNLISTED, KnownState
 from ..._core.backup.names import (
     BackupName,
-    backup_file,
     is_named_since,
     parse_backup_name,
     time_in_name,
     without_extension,
 )
-from ..._core.backup.snapshot_refusals import damaged
-from ..._core.refusals import refusal as codes
+from ..._core.backup.snapshot_refusals import DAMAGE_CODES, damaged
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import hex_id
 from ..._core.state.times import utc_text
@@ -40,23 +47,11 @@ from ..backup.verification import is_truncated, path_error, verify_checksum
 from ..cluster.exceptions import Refused
 from ..data.database_file import read_database_file
 from ..data.known_state import state_in
-from .bucket_files import BucketFiles, File
-from .directory import IncrementPath
+from .bucket_files import BucketFiles
 from .found_increments import FoundIncrements, Unusable
 
-# These show that a file is damaged. After any other refusal, it may be intact.
-DAMAGE = (codes.SNAPSHOT_DAMAGED, codes.NOT_A_SNAPSHOT, codes.RECORD_UNREADABLE)
 # Damage to a file's header looks like a wrong key, so one failure says nothing about a series.
 _ATTEMPTS = 3
-
-
-class Unread(t.NamedTuple):
-    """Files that may be intact but cannot be read, with the time and any member ID in their names."""
-
-    taken_at: float | None
-    refusal: Refusal
-    member_id: str = ""
-    path: str = ""
 
 
 class Survey:
@@ -103,7 +98,7 @@ class Survey:
                 self.series.append(own[0]._replace(backup=path))
                 described.add(own[0].stem)
             elif name.cluster_id:
-                self.series.append(series_of(path, name, [name.member_id]))
+                self.series.append(series_of_backup(path, os.path.dirname(path), name, [name.member_id]))
             elif not name.time or is_named_since(name.time, since):
                 self._add_backup(path)
         self.series += [series for own in by_backup.values() for series in own if series.stem not in described]
@@ -131,7 +126,7 @@ class Survey:
             increment = parse_unfinished_name(os.path.basename(path))
             name = parse_backup_name(os.path.basename(path), may_have_suffix=True)
             if increment:
-                self.strays.append(_increment_state(path, increment))
+                self.strays.append(increment_state(path, increment))
             elif name not in complete:
                 self.strays.append(_unread_state(path))
 
@@ -168,9 +163,9 @@ class Survey:
     def increments(self, stems: t.Iterable[str]) -> FoundIncrements:
         """Returns the increments of these series."""
         found = (file.found(stem) for stem in stems for file in self.files.increments[stem])
-        return self.reader(found)
+        return self._reader(found)
 
-    def reader(self, found: t.Iterable[IncrementPath] = ()) -> FoundIncrements:
+    def _reader(self, found: t.Iterable[IncrementPath] = ()) -> FoundIncrements:
         return FoundIncrements(found, os.path.join(self.work, "increment"), self.identity)
 
     def _read_content(self, path: str) -> DatabaseContent:
@@ -196,56 +191,30 @@ class Survey:
         files = self.files.increments[stem]
         files.sort()
         self._failures = []
-        headers: dict[File, Header | None] = {}
-
-        def header_of(file: File) -> Header | None:
-            if file not in headers:
-                headers[file] = self._read_header(stem, file)
-            return headers[file]
-
-        spans = tuple(_spans(files, header_of))
-        first = next(filter(None, map(header_of, files)), None)
-        if first is None:
+        read_header = functools.lru_cache(maxsize=None)(functools.partial(self._read_header, stem))
+        series = series_of_increments(stem, os.path.dirname(stem), files, read_header)
+        if series is None:
             name, path = files[-1].found(stem)
             self._unidentified[stem] = name
-            self.strays.append(_increment_state(path, name))
+            self.strays.append(increment_state(path, name))
             self.unread += [Unread(time_in_name(name.backup), cause, name.member_id) for cause in self._failures[:1]]
             return None
         self.damaged += [refusal.message for refusal in self._failures]
-        base = first.base
-        has_start = first.first <= base.raft_index + 1
-        file_name = parse_backup_name(backup_file(base.name)) or BackupName("")
-        return Series(
-            backup="",
-            directory=os.path.dirname(stem),
-            taken_at=time_in_name(base.name) or 0,
-            finished_at=base.finished_at,
-            raft_index=base.raft_index,
-            revision=file_name.revision or (first.since if has_start else 0),
-            cluster_id=first.cluster_id,
-            member_ids=frozenset([first.member_id]),
-            last_index=max(file.last for file in files),
-            file_name=file_name,
-            origin_text=base.origin,
-            member_id=first.member_id,
-            stem=stem,
-            is_after_gap=not (has_start and first.previous_digest),
-            spans=spans,
-        )
+        return series
 
-    def _read_header(self, stem: str, file: File) -> Header | None:
+    def _read_header(self, stem: str, file: ListedIncrement) -> Header | None:
         """Returns an increment's header, or notes why it is unusable. Gives up on a series that cannot be read."""
         if len(self._failures) >= _ATTEMPTS:
             return None
         name, path = file.found(stem)
         try:
-            with self.reader().open(name, path) as (increment, _file):
+            with self._reader().open(name, path) as (increment, _file):
                 return increment.header
         except Unusable as problem:
             cause = problem.__cause__
             if isinstance(cause, OSError):
                 cause = path_error(path, cause)
-            if isinstance(cause, Refused) and cause.refusal.code not in DAMAGE:
+            if isinstance(cause, Refused) and cause.refusal.code not in DAMAGE_CODES:
                 self._failures.append(cause.refusal)
             else:
                 self.damaged.append(str(problem))
@@ -260,7 +229,7 @@ class Survey:
                 raise path_error(path, error) from error
         except Refused as refused:
             self.strays.append(_unread_state(path))
-            if refused.refusal.code in DAMAGE:
+            if refused.refusal.code in DAMAGE_CODES:
                 self.damaged.append(refused.refusal.message)
             else:
                 self.unread.append(Unread(time_in_name(os.path.basename(path)), refused.refusal, path=path))
@@ -286,37 +255,16 @@ class Survey:
             auth_revision=state.auth_revision,
             is_stale=bool(record and record.is_stale),
         )
-        return series_of(path, name, state.member_ids)._replace(origin_text=state.origin_text)
-
-
-def series_of(path: str, name: BackupName, member_ids: t.Iterable[str]) -> Series:
-    """Returns the series of a backup that has no increments."""
-    taken_at = time_in_name(name.time) or 0
-    return Series(
-        backup=path,
-        directory=os.path.dirname(path),
-        taken_at=taken_at,
-        finished_at=taken_at + START_SECONDS,
-        raft_index=name.raft_index,
-        revision=name.revision,
-        cluster_id=name.cluster_id,
-        member_ids=frozenset(member_ids),
-        last_index=name.raft_index,
-        file_name=name,
-    )
-
-
-def _increment_state(path: str, name: Name) -> KnownState:
-    return KnownState(INCREMENT, path, name.cluster_id, (name.member_id,), name.last)
+        series = series_of_backup(path, os.path.dirname(path), name, state.member_ids)
+        return series._replace(origin_text=state.origin_text)
 
 
 def _unread_state(path: str) -> KnownState:
     """Returns what the name or else the record of a backup shows. That may be only a time."""
     name = parse_backup_name(os.path.basename(path), may_have_suffix=True) or BackupName("")
-    state = KnownState(BACKUP, path, name.cluster_id, time=time_in_name(name.time) or 0)
+    state = backup_state(path, name)
     if name.cluster_id:
-        position = {field: getattr(name, field) for field in ("raft_index", "term", "revision", "auth_revision")}
-        return state._replace(member_ids=(name.member_id,), **position)
+        return state
     record = read_record(path[: -len(SUFFIX)] if path.endswith(SUFFIX) else path)
     if record is None:
         return state
@@ -326,26 +274,3 @@ def _unread_state(path: str) -> KnownState:
         raft_index=record.raft_index or 0,
         revision=record.revision or 0,
     )
-
-
-def _spans(files: t.Sequence[File], header_of: t.Callable[[File], Header | None]) -> t.Iterator[Span]:
-    """Yields the runs of consecutive increments among sorted files. Each ends with its last one that can be read."""
-    by_last = {file.last: file for file in files}
-    # After a fork, two histories may each have a file with the same last entry.
-    twins = [file for file in files if by_last[file.last] is not file]
-    # For each last entry, the first entry of its run and the number of files up to it.
-    runs: dict[int, tuple[int, int]] = {}
-    for file in files:
-        first, count = runs.get(file.first - 1, (file.first, 0))
-        runs[file.last] = (first, count + 1)
-    continued = {file.first - 1 for file in files}
-    for last in sorted(by_last.keys() - continued):
-        end = by_last.get(last)
-        while end and not header_of(end):
-            end = by_last.get(end.first - 1) if end.first <= end.last else None
-        ends = [end, *(twin for twin in twins if twin.last == end.last)] if end else []
-        header = max(filter(None, map(header_of, ends)), key=lambda header: header.not_after, default=None)
-        if header:
-            first, count = runs[header.last]
-            revision = header.checkpoint.revision if header.checkpoint else 0
-            yield Span(first, header.last, count, header.not_after, revision, header.term)

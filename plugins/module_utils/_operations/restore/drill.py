@@ -13,17 +13,13 @@ import time
 import typing as t
 
 from ..._core.archive import drill
-from ..._core.archive.states import replayed_state
-from ..._core.archive.target import fork_refusal, gap_refusal, resolve_restore_target
-from ..._core.backup.later_writes import later_states, later_writes_refusal, latest_source
-from ..._core.backup.point_in_time import END, entry_not_committed
+from ..._core.backup.point_in_time import END
 from ..._core.backup.restore_checks import check_snapshot_version
 from ..._core.backup.snapshot_refusals import unusable_path
 from ..._core.backup.snapshots import Snapshot
-from ..._core.records.snapshots import ArchiveData, ReplayOrigin
-from ..._core.refusals.refusal import Refusal, run_checks
+from ..._core.records.snapshots import ReplayOrigin
+from ..._core.refusals.refusal import Refusal
 from ..._core.state.times import unix_time, utc_text
-from ..._core.state.versions import minor_of
 from ..archive.bucket import Selected
 from ..archive.bundle import increments_in
 from ..backup.backups import staged_replacement
@@ -71,8 +67,10 @@ def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Se
     """
     backup = selected.snapshot
     archive = selected.archive
-    last_index = _last_index(until, archive)
-    warnings = _require_complete(selected, accept) if until == END else []
+    last_index = drill.target_index(until, archive)
+    if isinstance(last_index, Refusal):
+        raise Refused(last_index)
+    accepted = _require_complete(selected, accept) if until == END else ()
     refusal = check_snapshot_version(selected.path, backup.storage_version or backup.cluster_version, binary.version)
     if refusal:
         raise Refused(refusal)
@@ -97,39 +95,17 @@ def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Se
         "ends_at": utc_text(ends_at),
         "age": int(time.time() - ends_at),
     }
-    warnings += replayed.warnings
-    if backup.cluster_version and minor_of(backup.cluster_version) != minor_of(binary.version):
-        warnings.append(
-            f"etcd {binary.version} has replayed the data of a cluster with version {backup.cluster_version}."
-        )
+    warnings = [*accepted, *replayed.warnings, *drill.version_warnings(backup.cluster_version, binary.version)]
     return Drilled(snapshot, data, warnings)
 
 
-def _require_complete(selected: Selected, accept: t.Sequence[str]) -> list[str]:
+def _require_complete(selected: Selected, accept: t.Sequence[str]) -> tuple[str, ...]:
     """Raises Refused if another file shows writes that the result would lack. Returns warnings if that is accepted."""
-    result = replayed_state(named_state(selected.path, selected.snapshot), selected.archive)
-    later = later_states(result, selected.states)
-    source = latest_source(later, selected.states)
-    # A drill takes only a directory.
-    playbook = "restore" if source and os.path.isfile(source["restore_from"]) else ""
-    refusal = later_writes_refusal(later, source, accept, playbook) if later else None
-    outcome = run_checks([lambda: fork_refusal(selected.archive, accept), lambda: refusal], accept)
+    backup = named_state(selected.path, selected.snapshot)
+    outcome = drill.check_complete(backup, selected.archive, selected.states, accept, os.path.isfile)
     if isinstance(outcome, Refusal):
         raise Refused(outcome)
-    return list(outcome)
-
-
-def _last_index(until: str, archive: ArchiveData) -> int:
-    """Returns the entry that a target selects. Raises Refused unless the increments reach it."""
-    target = resolve_restore_target(until, archive)
-    if isinstance(target, Refusal):
-        raise Refused(target)
-    index = archive["known_index"] if target == END else int(target)
-    if index <= archive["last_index"]:
-        return index
-    if archive["gap"]:
-        raise Refused(gap_refusal(archive, archive["last_index"]))
-    raise Refused(entry_not_committed(index, archive["last_index"]))
+    return outcome
 
 
 def require_output(path: str) -> None:

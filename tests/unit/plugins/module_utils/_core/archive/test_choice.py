@@ -11,9 +11,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.historie
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.listing import Location, listing_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.periods import periods_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import BackupName
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 
 from tests.support.module_results import ARCHIVE
+from tests.support.next_steps import playbook_step
 
 LOCATION = Location("/download")
 
@@ -85,3 +87,68 @@ def test_series_after_the_target_are_not_read(until, starts):
     found = [series(100 * day, 10 * day, (10 * day + 1, 10 * day + 9, 100 * day + 50)) for day in range(1, 5)]
 
     assert [one.taken_at for one in choice.series_to_read(History("c1", found), found[1], until)] == starts
+
+
+def with_gap(last_index, **fields):
+    return {**ARCHIVE, "gap": "a file is missing", "last_index": last_index, **fields}
+
+
+ATTEMPTS = {
+    "older backup reaches the end": ([with_gap(20, count=0), ARCHIVE], "end", 1),
+    "none gets any further": ([with_gap(20, count=0), with_gap(10, count=0)], "end", 0),
+    "later backup is beyond the gap": ([with_gap(20, count=0), with_gap(15)], "end", 0),
+    "older backup gets further": ([with_gap(12, count=0), with_gap(15)], "end", 1),
+    "both get as far": ([with_gap(15, count=0), with_gap(15)], "end", 0),
+    "later backup may be abandoned": ([with_gap(20, is_ambiguous=True), with_gap(15)], "end", 1),
+    "entry before the gap": ([with_gap(12, count=0), with_gap(15)], "14", 1),
+    "time before the gap": ([with_gap(20), with_gap(15, moment={"index": 9})], utc_text(1500), 1),
+    "time that none has": ([ARCHIVE, ARCHIVE], utc_text(500), 0),
+}
+
+
+@pytest.mark.parametrize(("archives", "until", "expected"), ATTEMPTS.values(), ids=ATTEMPTS)
+def test_attempt_that_gets_closest_to_the_target_is_kept(archives, until, expected):
+    assert choice.best_attempt(archives, until) == expected
+
+
+@pytest.mark.parametrize(
+    ("code", "spans", "expected"),
+    [
+        ("snapshot_damaged", [], True),
+        ("identity_unusable", [], False),
+        ("identity_unusable", [(6, 9, 150)], True),
+        ("path_unusable", [(6, 9, 150)], False),
+    ],
+)
+def test_wrong_key_is_damage_only_if_it_has_opened_the_increments(code, spans, expected):
+    assert choice.is_damage(Refusal(code, "", ""), series(100, 5, *spans)) is expected
+
+
+@pytest.mark.parametrize(
+    ("fields", "member_ids", "expected"),
+    [
+        ({}, ["2"], True),
+        ({}, ["1", "2"], False),
+        ({"stem": ""}, ["2"], False),
+        ({"file_name": BackupName("100", "c1")}, ["2"], False),
+    ],
+)
+def test_only_a_name_without_a_cluster_can_be_overwritten(fields, member_ids, expected):
+    backup = series(100, 5)._replace(**fields)
+
+    assert choice.is_overwritten(backup, History("c1", [backup]), member_ids) is expected
+
+
+@pytest.mark.parametrize(
+    ("taken_at", "member_id", "counts"), [(99, "", False), (100, "", True), (None, "2", True), (200, "1", False)]
+)
+def test_unread_file_counts_unless_it_is_older_or_a_members_increment(taken_at, member_id, counts):
+    file = choice.Unread(taken_at, Refusal("identity_unusable", "", ""), member_id)
+
+    assert choice.unread_since([file], 100, ["1"]) == ([file.refusal] if counts else [])
+
+
+def test_unread_file_can_be_left_out_by_naming_a_cluster():
+    refusal = choice.unread_refusal(Refusal("identity_unusable", "no key fits", "Set the key."), LOCATION)
+
+    assert (refusal.code, "/download@CLUSTER" in playbook_step(refusal)) == ("identity_unusable", True)

@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How far a drill replays, and when its result is incomplete. The increments end with entry 15."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive import drill
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import BACKUP, KnownState
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
+
+from tests.support.module_results import ARCHIVE
+from tests.support.next_steps import playbook_step
+
+WITH_GAP = {**ARCHIVE, "gap": "a file is missing", "known_index": 20}
+MONDAY = KnownState(BACKUP, "monday", "c1", raft_index=8, restore_from="monday")
+TUESDAY = KnownState(BACKUP, "tuesday", "c1", raft_index=20, restore_from="tuesday")
+
+
+@pytest.mark.parametrize(
+    ("until", "archive", "expected"),
+    [
+        ("end", ARCHIVE, 15),
+        ("15", WITH_GAP, 15),
+        (utc_text(1500), {**ARCHIVE, "moment": {"index": 12}}, 12),
+        ("16", ARCHIVE, "entry_not_committed"),
+        ("16", WITH_GAP, "wal_incomplete"),
+        ("end", WITH_GAP, "wal_incomplete"),
+        (utc_text(500), ARCHIVE, "invalid_variable"),
+    ],
+)
+def test_increments_must_reach_the_target(until, archive, expected):
+    index = drill.target_index(until, archive)
+
+    assert (index.code if isinstance(index, Refusal) else index) == expected
+
+
+def test_replay_with_all_known_writes_is_complete():
+    assert drill.check_complete(MONDAY, ARCHIVE, [MONDAY, TUESDAY._replace(raft_index=15)], [], bool) == ()
+
+
+@pytest.mark.parametrize(("archive", "known"), [(ARCHIVE, [TUESDAY]), ({**ARCHIVE, "fork": "two histories"}, [])])
+def test_loss_of_later_or_abandoned_writes_must_be_accepted(archive, known):
+    assert drill.check_complete(MONDAY, archive, known, [], bool).code == "later_writes_exist"
+    assert len(drill.check_complete(MONDAY, archive, known, ["later_writes_exist"], bool)) == 1
+
+
+@pytest.mark.parametrize("is_file", [False, True])
+def test_later_state_in_a_single_file_needs_the_playbook(is_file):
+    refusal = drill.check_complete(MONDAY, ARCHIVE, [TUESDAY], [], lambda _path: is_file)
+
+    assert ("quorum.etcd.restore" in playbook_step(refusal)) is is_file
+
+
+@pytest.mark.parametrize(("cluster_version", "count"), [("3.6.0", 0), (None, 0), ("3.5.0", 1)])
+def test_another_minor_version_causes_a_warning(cluster_version, count):
+    assert len(drill.version_warnings(cluster_version, "3.6.18")) == count
