@@ -61,6 +61,14 @@ class Changes(t.NamedTuple):
         return map(Version._make, VERSION.iter_unpack(self.versions))
 
 
+class Comparison(t.NamedTuple):
+    """The result of a comparison. A replay without a `difference` is not verified if there was too little evidence."""
+
+    difference: str = ""
+    is_verified: bool = False
+
+
+UNKNOWN = Comparison()
 _NONE = Version(0, 0, DELETED)
 
 
@@ -68,12 +76,13 @@ class NewestVersions:
     """The newest version of each key that was written after the revision `start`, up to `end`.
 
     Versions after `read_until`, up to `compacted`, may be missing if they are deletions or were superseded by then.
-    `following` is the first version after `end`, if any.
+    `following` is the first version after `end`, if any. If the versions have a gap, `start` moves to its end.
     """
 
     def __init__(self, start: int, end: int, all_changes: t.Iterable[Changes]) -> None:
         self.start = start
         self.end = end
+        self.has_gap = False
         self.read_until = 0
         self.compacted = 0
         self.following: Version | None = None
@@ -86,6 +95,7 @@ class NewestVersions:
         """Adds the next changes, which may overlap the previous ones. After a gap, the earlier ones are dropped."""
         if changes.since > self._reached:
             self.by_key.clear()
+            self.has_gap = True
             self.start = changes.since
             self._reached = changes.since
         if changes.checkpoint.compacted > self._reached:
@@ -102,6 +112,46 @@ class NewestVersions:
     def is_complete(self) -> bool:
         """Whether no compaction can have removed a put that was current at the revision `end`."""
         return self.compacted <= self.end
+
+
+def replay_stops(checkpoints: t.Iterable[Checkpoint], start: int, last_index: int) -> list[int]:
+    """Returns the entries at which a replay of those after `start`, up to `last_index`, must be compared, in order."""
+    indexes = {min(checkpoint.index, last_index) for checkpoint in checkpoints}
+    return sorted(index for index in indexes if index > start)
+
+
+def comparable_checkpoint(
+    stored: Checkpoint, replayed: Checkpoint, states: t.Iterable[Checkpoint]
+) -> Checkpoint | None:
+    """Returns the checkpoint by which a member's database can verify a replay's keys, or None if it ends earlier.
+
+    `states` are the original's known states. If one is at the replay's entry, it has been compared with the replay.
+    """
+    if any(state.index == replayed.index for state in states):
+        stored = stored.extended(replayed.index, replayed.revision)._replace(leases="", auth="")
+    return stored if stored.index >= replayed.index else None
+
+
+def compare_keys(
+    original: Checkpoint,
+    replayed: Checkpoint,
+    expected: NewestVersions,
+    actual: NewestVersions,
+    may_write_later: t.Callable[[int], bool],
+) -> Comparison:
+    """Compares a replay with a checkpoint at the same or a later entry, given the versions of both since the backup.
+
+    `may_write_later` says whether an entry between the two checkpoints may write the key with a digest.
+    """
+    difference = state_difference(original, replayed) or key_difference(expected, actual)
+    if difference:
+        return Comparison(difference)
+    # The replay may lack only its last writes. The original's next put is then not among the later entries.
+    put = expected.following
+    if put and put.record != DELETED and not may_write_later(put.key):
+        return Comparison(f"revision {put.revision} by entry {replayed.index}, but the replay has not")
+    # The keys before a gap in the versions were not compared.
+    return Comparison(is_verified=expected.is_complete and not expected.has_gap)
 
 
 def state_difference(original: Checkpoint, replayed: Checkpoint) -> str:

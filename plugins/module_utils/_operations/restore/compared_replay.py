@@ -11,6 +11,7 @@ import shutil
 import typing as t
 
 from ..._client.errors import EtcdError
+from ..._core.backup.checkpoints import UNKNOWN, Comparison
 from ..._core.backup.point_in_time import replay_differs
 from ..._core.backup.snapshots import Snapshot
 from ..._core.refusals.refusal import REPLAY_DIFFERS
@@ -19,7 +20,7 @@ from ..cluster.exceptions import Refused
 from ..data.database_file import database_path
 from ..data.raft_files import Unreadable
 from .application import apply_entries
-from .comparison import UNKNOWN, Original, Verdict
+from .comparison import Original
 from .data_dir_copy import copy_database
 from .replay_source import Source
 
@@ -57,35 +58,35 @@ class ComparedReplay:
         warnings = []
         for stop in stops:
             try:
-                verdict = self._advance(self._copy, reached, stop)
+                comparison = self._advance(self._copy, reached, stop)
             except EtcdError as error:
                 # After a shift, a logged compaction may lose keys, and etcd exits when it reads them.
                 found, difference = self._bisect(path, start, stop)
                 if not difference or REPLAY_DIFFERS in accept:
                     raise
                 raise Refused(replay_differs(difference, max(verified, found), accept)) from error
-            if verdict == UNKNOWN and stop == last_index:
+            if comparison == UNKNOWN and stop == last_index:
                 # A later checkpoint verifies nothing, because the keys that differ may have been overwritten by then.
-                verdict = Verdict(self._look_ahead(stop).difference)
+                comparison = Comparison(self._look_ahead(stop).difference)
             reached = stop
-            if verdict.difference and REPLAY_DIFFERS in accept:
-                warnings.append(f"The replay differs from the original cluster. {verdict.difference}.")
+            if comparison.difference and REPLAY_DIFFERS in accept:
+                warnings.append(f"The replay differs from the original cluster. {comparison.difference}.")
                 break
-            if verdict.difference:
+            if comparison.difference:
                 found, _difference = self._bisect(path, start, stop)
-                raise Refused(replay_differs(verdict.difference, max(verified, found), accept))
-            if verdict.is_verified:
+                raise Refused(replay_differs(comparison.difference, max(verified, found), accept))
+            if comparison.is_verified:
                 verified = stop
         apply_entries(self._program, self._source, self._copy, reached, last_index)
         os.replace(database_path(self._copy), path)
         return Replayed(verified, warnings)
 
-    def _advance(self, copy: str, start: int, last_index: int) -> Verdict:
+    def _advance(self, copy: str, start: int, last_index: int) -> Comparison:
         """Applies the entries after `start`, up to `last_index`, to a data directory, and compares the result."""
         apply_entries(self._program, self._source, copy, start, last_index)
         return self._original.compare(database_path(copy))
 
-    def _look_ahead(self, reached: int) -> Verdict:
+    def _look_ahead(self, reached: int) -> Comparison:
         """Continues a copy of the replay to the next checkpoint, for an entry that the original has compacted."""
         later = [index for index in self._original.checkpoint_indexes if index > reached]
         copy = f"{self._copy}.ahead"
@@ -111,17 +112,17 @@ class ComparedReplay:
             middle = indexes[len(indexes) // 2] if indexes else (start + differing) // 2
             self._begin_with(path, keeps_file=True)
             try:
-                verdict = self._advance(self._copy, start, middle)
+                comparison = self._advance(self._copy, start, middle)
             except EtcdError:
                 differing = middle
                 continue
-            if verdict.difference:
+            if comparison.difference:
                 differing = middle
-                difference = verdict.difference
+                difference = comparison.difference
                 continue
             os.replace(database_path(self._copy), path)
             start = middle
-            if verdict.is_verified:
+            if comparison.is_verified:
                 verified = middle
         return verified, difference
 

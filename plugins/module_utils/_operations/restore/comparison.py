@@ -8,7 +8,17 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ..._core.backup.checkpoints import DELETED, Changes, Checkpoint, NewestVersions, key_difference, state_difference
+from ..._core.backup.checkpoints import (
+    UNKNOWN,
+    Changes,
+    Checkpoint,
+    Comparison,
+    NewestVersions,
+    comparable_checkpoint,
+    compare_keys,
+    replay_stops,
+    state_difference,
+)
 from ..._formats.raft.continuation import EntryReader, written_keys
 from ..._formats.raft.origin import EntryReached
 from ..._formats.wire_format import Fields
@@ -21,16 +31,6 @@ from .replay_source import Source
 
 _ARCHIVE = "The archived member"
 _MEMBER = "The member of this WAL"
-
-
-class Verdict(t.NamedTuple):
-    """The result of a comparison. A replay without a `difference` is not verified if there was too little evidence."""
-
-    difference: str = ""
-    is_verified: bool = False
-
-
-UNKNOWN = Verdict()
 
 
 class Original:
@@ -77,11 +77,9 @@ class Original:
 
     def stops(self) -> list[int]:
         """Returns the entries after which the replay must be compared, in order."""
-        checkpoints = (*self._states.values(), *self._archived[-1:])
-        indexes = {min(checkpoint.index, self._last_index) for checkpoint in checkpoints}
-        return sorted(index for index in indexes if index > self._ending.raft_index)
+        return replay_stops((*self._states.values(), *self._archived[-1:]), self._ending.raft_index, self._last_index)
 
-    def compare(self, path: str) -> Verdict:
+    def compare(self, path: str) -> Comparison:
         """Compares a replayed database file with the original at the same entry."""
         replayed = read_checkpoint(path)
         if replayed is None:
@@ -89,38 +87,31 @@ class Original:
         for label, state in self._states.items():
             difference = state_difference(state, replayed) if state.index >= replayed.index else ""
             if difference:
-                return Verdict(f"{label} had {difference}")
-        verdict = UNKNOWN
+                return Comparison(f"{label} had {difference}")
+        comparison = UNKNOWN
         archived = next((checkpoint for checkpoint in self._archived if checkpoint.index >= replayed.index), None)
         if archived and self._source.archived:
             changes = archived_changes(self._source.archived.path, archived)
-            verdict = self._compare_with(_ARCHIVE, archived, changes, path, replayed)
-        if verdict == UNKNOWN and self._stored:
-            stored = self._stored.checkpoint
-            if any(state.index == replayed.index for state in self._states.values()):
-                stored = stored.extended(replayed.index, replayed.revision)._replace(leases="", auth="")
-            if stored.index >= replayed.index:
-                verdict = self._compare_with(_MEMBER, stored, [self._stored], path, replayed)
-        return verdict
+            comparison = self._compare_with(_ARCHIVE, archived, changes, path, replayed)
+        if comparison == UNKNOWN and self._stored:
+            stored = comparable_checkpoint(self._stored.checkpoint, replayed, self._states.values())
+            if stored:
+                comparison = self._compare_with(_MEMBER, stored, [self._stored], path, replayed)
+        return comparison
 
     def _compare_with(
         self, label: str, checkpoint: Checkpoint, changes: t.Iterable[Changes], path: str, replayed: Checkpoint
-    ) -> Verdict:
+    ) -> Comparison:
         """Compares the database at `path` with a checkpoint at the same or a later entry, and the changes up to it."""
         expected = NewestVersions(self._ending.revision, replayed.revision, changes)
         own_changes = read_changes(path, expected.start, replayed)
         if own_changes is None:
             return UNKNOWN
         actual = NewestVersions(expected.start, replayed.revision, [own_changes])
-        difference = state_difference(checkpoint, replayed) or key_difference(expected, actual)
-        if difference:
-            return Verdict(f"{label} had {difference}")
-        # The replay may lack only its last writes. The original's next put is then not among the later entries.
-        put = expected.following
-        if put and put.record != DELETED and not self._may_write(put.key, replayed.index, checkpoint.index):
-            return Verdict(f"{label} had revision {put.revision} by entry {replayed.index}, but the replay has not")
-        # The keys before a gap in the versions were not compared.
-        return Verdict(is_verified=expected.is_complete and expected.start == self._ending.revision)
+        comparison = compare_keys(
+            checkpoint, replayed, expected, actual, lambda key: self._may_write(key, replayed.index, checkpoint.index)
+        )
+        return Comparison(f"{label} had {comparison.difference}") if comparison.difference else comparison
 
     def _may_write(self, key: int, start: int, last_index: int) -> bool:
         """Returns whether an entry after `start`, up to `last_index`, may write the key with this digest."""

@@ -8,13 +8,17 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.checkpoints import (
     DELETED,
+    UNKNOWN,
     VERSION,
     Changes,
     Checkpoint,
     NewestVersions,
     Version,
+    comparable_checkpoint,
+    compare_keys,
     key_difference,
     recreates_a_key,
+    replay_stops,
     state_difference,
 )
 from hypothesis import given
@@ -148,3 +152,51 @@ def test_an_equal_replay_never_differs_whenever_the_original_was_read(writes, da
 )
 def test_a_key_is_recreated_only_within_one_revision(versions, expected):
     assert recreates_a_key(changes(*versions)) == expected
+
+
+def test_a_replay_stops_at_each_checkpoint_after_its_start_and_ends_at_its_target():
+    checkpoints = [ORIGINAL._replace(index=index) for index in (30, 9, 5, 9, 6, 25)]
+
+    assert replay_stops(checkpoints, 5, 20) == [6, 9, 20]
+
+
+@pytest.mark.parametrize(
+    ("replayed", "is_known", "expected"),
+    [
+        ({"index": 18}, False, ORIGINAL),
+        ({}, True, ORIGINAL._replace(leases="", auth="")),
+        ({"index": 23}, True, ORIGINAL._replace(index=23, term=0, leases="", auth="")),
+        ({"index": 23}, False, None),
+        ({"index": 23, "revision": 11}, True, None),
+    ],
+)
+def test_an_earlier_database_verifies_a_replay_only_if_a_member_has_kept_its_revision(replayed, is_known, expected):
+    checkpoint = ORIGINAL._replace(**replayed)
+
+    assert comparable_checkpoint(ORIGINAL, checkpoint, [checkpoint if is_known else ORIGINAL]) == expected
+
+
+PUT = (9, A, 7)
+# The original's versions, the keys that its entries after the replay may write, and the result.
+COMPARISONS = {
+    "equal": (newest(PUT, end=9), [], "verified"),
+    "other value": (newest((9, A, 8), end=9), [], "different"),
+    "next put is in a later entry": (newest(PUT, (10, B, 7), end=9), [B], "verified"),
+    "next put is in no later entry": (newest(PUT, (10, B, 7), end=9), [A], "different"),
+    "next write is a deletion": (newest(PUT, (10, B, DELETED), end=9), [], "verified"),
+    "compacted later": (newest(PUT, end=9, compacted=10), [], "unknown"),
+    "gap in the versions": (newest(PUT, end=9, since=5), [], "unknown"),
+}
+
+
+@pytest.mark.parametrize(("expected", "written_later", "result"), COMPARISONS.values(), ids=COMPARISONS)
+def test_a_replay_is_verified_only_by_all_versions_since_the_backup(expected, written_later, result):
+    replayed = ORIGINAL._replace(index=19, revision=9)
+
+    comparison = compare_keys(ORIGINAL, replayed, expected, newest(PUT, end=9), lambda key: key in written_later)
+
+    assert (comparison.is_verified, comparison == UNKNOWN) == (result == "verified", result == "unknown")
+
+
+def test_equal_keys_do_not_outweigh_other_leases():
+    assert compare_keys(ORIGINAL, ORIGINAL._replace(leases="other"), newest(PUT), newest(PUT), bool).difference
