@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ..records.snapshots import MomentData
 from .increments import Header
 
@@ -34,6 +36,14 @@ class Timeline:
     @property
     def has_passed_target(self) -> bool:
         return self._target is not None and self.ends_at > self._target
+
+    def current_at(self, added: t.Sequence[Header], until: str) -> float:
+        """Returns a Unix time at which the cluster had no later write than the target; 0 if no increment shows one."""
+        if self.moment:
+            added = [header for header in added if header.first <= self.moment["index"] + 1]
+        elif until.isdigit():
+            added = [header for header in added if header.first <= int(until) + 1]
+        return max((header.not_before for header in added), default=0)
 
     def _add_bound(self, index: int, not_after: float, not_before: float) -> None:
         """Records that the next entries, up to `index`, were written between two Unix times, and updates `moment`."""

@@ -150,6 +150,15 @@ def plan_key(live: Live, lease: int, is_lease_gone: bool, may_overwrite: bool) -
     return DIFFERENT
 
 
+def split_index(batch: t.Sequence[Record], is_attached: t.Callable[[Record], bool]) -> int:
+    """Returns where to split an oversized batch: before its last unattached record, or else before its last one."""
+    last = len(batch) - 1
+    for index in range(last, 0, -1):
+        if not is_attached(batch[index]):
+            return index
+    return last
+
+
 def no_keys_selected(patterns: t.Sequence[str]) -> Refusal:
     return Refusal(
         codes.NO_KEYS_SELECTED,

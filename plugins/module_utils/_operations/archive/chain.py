@@ -87,15 +87,6 @@ class Chain:
                 if not self._add_one_of(iter(copies), output):
                     return self
 
-    @property
-    def current_at(self) -> float:
-        """A Unix time at which the cluster had no later write than the target, or 0 if no increment shows one."""
-        until = self._request.until
-        index = int(until) if until.isdigit() else self.reached
-        if self.timeline.moment:
-            index = self.timeline.moment["index"]
-        return max((header.not_before for header in self.headers if header.first <= index + 1), default=0)
-
     def with_same_start(self, headers: t.Iterable[Header]) -> list[Name]:
         """Returns those increments that continue the same write of the backup as the chain does. Raises Unusable."""
         origin = self._last_write_of_backup(self.headers[0]) if self.headers else ""

@@ -110,7 +110,7 @@ class _Collector:
             "last_digest": last.last_digest if last else "",
             "last_term": last.term if last else chain.ending.term,
             "revision": (last.last_revision or 0) if last else chain.ending.revision,
-            "current_at": chain.current_at,
+            "current_at": chain.timeline.current_at(chain.headers, self._request.until),
             "begins_at": chain.timeline.begins_at,
             "ends_at": chain.timeline.ends_at,
             "clock_stepped_back": chain.timeline.clock_stepped_back,

@@ -14,8 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ..._client.errors import EtcdError
 from ..._client.gateway.http_endpoints import lists_v2_keys
-from ..._core.backup.agreement import Sample, Verdict, judge
-from ..._core.backup.snapshot_refusals import no_intact_copy, unusable_path, without_majority, without_quorum
+from ..._core.backup.agreement import Sample, Verdict, agreement_warnings, check_current, judge
+from ..._core.backup.snapshot_refusals import no_intact_copy, unusable_path, without_quorum
 from ..._core.backup.snapshots import Snapshot, snapshot_sources
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster, Member, hex_id
@@ -180,25 +180,14 @@ class _Search:
     def _result(self, member: Member, received: Download, verified: Snapshot, verdict: Verdict) -> SnapshotResult:
         """Describes the verified snapshot of a member, with what the comparison has shown about it."""
         path = self._target.path
-        is_confirmed = verdict.is_confirmed and member in verdict.agreeing
-        is_stale = not self._cluster.has_quorum or bool(verdict.differing and not is_confirmed)
+        refusal = check_current(member, verdict, self._cluster.has_quorum)
+        is_stale = refusal is not None
         if is_stale and os.path.lexists(path):
             path += _STALE_SUFFIX
             require_replaceable(path)
-        refusal = None
         warnings = [*self._warnings, _v2_warning(self._pool, self._cluster, self._endpoint(member))]
-        if not self._cluster.has_quorum:
-            refusal = without_quorum()
-        elif is_stale:
-            refusal = without_majority(_labels([*verdict.agreeing, *verdict.differing]))
-        elif verdict.differing:
-            warnings.append(
-                f"The data of {_labels(verdict.differing)} differs from that of the majority, so the snapshot was "
-                f"taken from {member.label}. Run quorum.etcd.check for the repair."
-            )
-        elif not is_confirmed and len(self._cluster.voters) > 1:
-            reason = "; ".join(self._warnings) or "no other voting member responds"
-            warnings.append(f"The snapshot was not compared with another member's data: {reason}.")
+        if not is_stale:
+            warnings += agreement_warnings(member, verdict, len(self._cluster.voters), self._warnings)
         snapshot = verified._replace(
             path=path,
             hash=None,
@@ -220,10 +209,6 @@ def _sample(member: Member, snapshot: Snapshot, descriptor: int, earlier: t.Sequ
     revisions = {revision, *(sample.revision for sample in earlier if sample.revision < revision)}
     digests = key_digests(lambda position, size: os.pread(descriptor, size, position), compacted, revisions)
     return Sample(member, revision, compacted, digests)
-
-
-def _labels(members: t.Iterable[Member]) -> str:
-    return ", ".join(member.label for member in members)
 
 
 def _v2_warning(pool: EndpointPool, cluster: Cluster, endpoint: Endpoint) -> str:

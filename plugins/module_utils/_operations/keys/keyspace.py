@@ -11,7 +11,7 @@ import typing as t
 from ..._client import errors, transactions
 from ..._client.errors import EtcdError
 from ..._core.keys.patterns import prefix_end
-from ..._core.keys.restore import Live, Record
+from ..._core.keys.restore import Live, Record, split_index
 from ..cluster.changeable import observe_changeable
 from ..cluster.safe_revision import find_safe_revision
 from ..cluster.waiting import Waiter
@@ -62,7 +62,7 @@ class Keyspace:
             batch.append(record)
             size += record.size
             while len(batch) > 1 and (len(batch) > self._max_keys or size > self._max_bytes):
-                end = _split_index(batch, is_attached)
+                end = split_index(batch, is_attached)
                 yield batch[:end]
                 batch = batch[end:]
                 size = sum(kept.size for kept in batch)
@@ -194,12 +194,3 @@ class Keyspace:
 
     def _await_quorum(self) -> Cluster:
         return observe_changeable(self._pool, Waiter(self._pool.clock, self._wait_timeout, self._wait_timeout))
-
-
-def _split_index(batch: t.Sequence[Record], is_attached: t.Callable[[Record], bool]) -> int:
-    """Returns where to split an oversized batch: before its last unattached record, or else before its last one."""
-    last = len(batch) - 1
-    for index in range(last, 0, -1):
-        if not is_attached(batch[index]):
-            return index
-    return last

@@ -10,7 +10,13 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys import restore
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.restore import Live, Record, SourceBackup, Tally
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.restore import (
+    Live,
+    Record,
+    SourceBackup,
+    Tally,
+    split_index,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     Alarm,
@@ -106,3 +112,10 @@ def test_a_report_has_a_few_names_and_no_value():
     assert tally.outcomes == {"same": {"count": 100, "names": list("0123456789")}}
     assert not restore.has_writes(tally.outcomes)
     assert "secret" not in repr(Record(b"key", b"secret"))
+
+
+@pytest.mark.parametrize(("attached", "expected"), [(b"", 3), (b"d", 2), (b"cd", 1), (b"bcd", 3)])
+def test_a_batch_is_split_before_an_owner_if_it_has_several(attached, expected):
+    batch = [Record(key, b"") for key in (b"a", b"b", b"c", b"d")]
+
+    assert split_index(batch, lambda record: record.key in attached) == expected
