@@ -9,7 +9,8 @@ import typing as t
 from dataclasses import replace
 
 from .._core.backup.later_writes import KnownState
-from .._core.backup.recovery import NOTHING, Consent, SurvivingData
+from .._core.backup.recovery import NOTHING, Consent
+from .._core.backup.survivors import SurvivingData
 from .._core.state.data_directory import DataDirectory, Replay
 from .._core.state.model import Member
 from .._operations.cluster.endpoint_pool import EndpointPool

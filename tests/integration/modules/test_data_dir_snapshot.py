@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import SurvivingData, assess_survivors
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.survivors import SurvivingData, assess_survivors
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 
 from etcd_testbed import Cluster, Member, releases

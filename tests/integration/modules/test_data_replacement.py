@@ -9,7 +9,7 @@ import urllib.error
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import SurvivingData
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.survivors import SurvivingData
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.recovery_text import recovery_text
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.member_data import (
     describe_data,

@@ -8,7 +8,7 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
-from ..backup.recovery import Assessment, Loss, SurvivingData, assess_survivors, describe_database_loss
+from ..backup.survivors import Assessment, Loss, SurvivingData, assess_survivors, describe_database_loss
 from ..refusals.refusal import Refusal
 from ..state.data_directory import Replay
 

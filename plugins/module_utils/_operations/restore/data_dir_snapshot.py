@@ -18,9 +18,9 @@ from dataclasses import replace
 
 from ..._client.errors import EtcdError
 from ..._core.backup.later_writes import DATABASE, KnownState, later_writes_refusal
-from ..._core.backup.recovery import describe_database_loss, unusable_directory
 from ..._core.backup.restore_checks import data_in_use
 from ..._core.backup.snapshots import Snapshot
+from ..._core.backup.survivors import describe_database_loss, unusable_directory
 from ..._core.state.data_directory import DataDirectory, Replay
 from ..._core.state.model import Member, hex_id
 from ..._formats.bbolt.database import InvalidDatabase

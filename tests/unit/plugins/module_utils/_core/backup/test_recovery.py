@@ -9,14 +9,12 @@ import re
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import recovery
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import KnownState
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import (
-    Consent,
-    Recovery,
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Consent, Recovery, recover
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.survivors import (
     SurvivingData,
+    assess_survivors,
     data_damaged,
-    recover,
     unusable_directory,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.recovery_text import recovery_text
@@ -342,13 +340,13 @@ def test_unstarted_restored_member_is_behind_started_ones():
     ],
 )
 def test_writes_can_be_lost_only_if_the_lost_members_were_a_quorum(members, read, is_possible):
-    found = recovery.assess_survivors([left(f"m{number}", members=members) for number in range(1, read + 1)])
+    found = assess_survivors([left(f"m{number}", members=members) for number in range(1, read + 1)])
     assert found.loss.is_possible == is_possible
 
 
 def test_uncommitted_membership_change_assumes_the_worse_case():
     host = left("m1", members=THREE, members_at_last_index=THREE[:2])
-    assert recovery.assess_survivors([host]).loss.is_possible
+    assert assess_survivors([host]).loss.is_possible
 
 
 def test_text_shows_host_data_and_possible_loss():

@@ -10,7 +10,8 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Consent, SurvivingData
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Consent
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.survivors import SurvivingData
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import recovery
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.recovery import observe_and_plan_recovery
