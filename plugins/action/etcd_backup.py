@@ -10,6 +10,7 @@ import typing as t
 
 from ansible.utils.display import Display
 
+from ..module_utils._client.errors import EtcdError
 from ..module_utils._core.backup.encryption import check_plain_backup, plain_upload
 from ..module_utils._core.backup.snapshots import Retention, Snapshot
 from ..module_utils._core.options import age_keys, converters, offsite_command
@@ -62,36 +63,32 @@ class ActionModule(Action):
     _supports_check_mode = True
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
-        """Takes a backup into the controller's directory `dest`, or rehearses a restore of the backup `src`."""
-        if _drill.is_drill(self._task.args):
-            return self._run_drill()
-        directory = os.path.expanduser(str(self._task.args.get("dest") or "").strip())
-        if not os.path.isabs(directory):
-            return {"failed": True, "msg": _NO_DIRECTORY.format(directory)}
-        _plaintext.remove_leftovers()
-        staging = self._connection._shell.join_path(self._connection._shell.tmpdir, STAGING_NAME)
+        """Runs a drill on the controller if the task has `replay_with`, or else works with the task's host."""
         try:
-            arguments = {**_parse_arguments(self._task.args), "dest": directory, "staging": staging}
-            if arguments.get("src"):
-                return self._rehearse_existing(arguments, task_vars)
-            return self._back_up(arguments, task_vars)
+            if self._task.args.get("replay_with") is not None:
+                return _drill.run_drill(self, self._task.args, self._task.check_mode)
+            return self._back_up_or_rehearse(_parse_arguments(self._task.args), task_vars)
         except InvalidOption as problem:
             return {"failed": True, "msg": str(problem)}
-        except Refused as refused:
-            return {"failed": True, **failure_result(refused)}
-        except OSError as error:
-            return {"failed": True, **failure_result(path_error(directory, error))}
+        except (Refused, EtcdError) as cause:
+            return {"failed": True, **failure_result(cause)}
         finally:
             self._remove_tmp_path(self._connection._shell.tmpdir)
 
-    def _run_drill(self) -> Result:
-        """Restores the directory `src` on the controller. The task's host takes no part."""
+    def _back_up_or_rehearse(self, arguments: Result, task_vars: Result) -> Result:
+        """Takes a backup into the controller's directory `dest`, or rehearses a restore of the backup `src`."""
+        directory = os.path.expanduser(str(arguments.get("dest") or "").strip())
+        if not os.path.isabs(directory):
+            raise InvalidOption(_NO_DIRECTORY.format(directory))
+        _plaintext.remove_leftovers()
+        staging = self._connection._shell.join_path(self._connection._shell.tmpdir, STAGING_NAME)
+        arguments = {**arguments, "dest": directory, "staging": staging}
         try:
-            return _drill.run_drill(self, self._task.args, self._task.check_mode)
-        except InvalidOption as problem:
-            return {"failed": True, "msg": str(problem)}
-        finally:
-            self._remove_tmp_path(self._connection._shell.tmpdir)
+            if arguments.get("src"):
+                return self._rehearse_existing(arguments, task_vars)
+            return self._back_up(arguments, task_vars)
+        except OSError as error:
+            raise path_error(directory, error) from error
 
     def _back_up(self, arguments: Result, task_vars: Result) -> Result:
         """Takes a snapshot on the host, and stores it in `dest` on the controller, encrypted for any recipients."""
@@ -181,6 +178,9 @@ class ActionModule(Action):
 
 def _parse_arguments(task_args: Result) -> Result:
     """Returns the task's arguments, with those that the controller uses in canonical form. Raises InvalidOption."""
+    for name in _drill.OWN_OPTIONS:
+        if task_args.get(name) is not None:
+            raise InvalidOption(f"{name} is an option of a drill, which needs replay_with")
     arguments = parse_options(CONTROLLER_OPTIONS, task_args, Display().warning)
     if arguments.get("src") and not arguments.get("rehearse_with"):
         raise InvalidOption("src needs rehearse_with for a backup, or replay_with for a directory")

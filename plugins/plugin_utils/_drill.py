@@ -12,7 +12,6 @@ import typing as t
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.utils.display import Display
 
-from ..module_utils._client.errors import EtcdError
 from ..module_utils._core.archive import drill
 from ..module_utils._core.archive.listing import listing_text
 from ..module_utils._core.archive.target import archive_sentences
@@ -34,7 +33,8 @@ from . import _plaintext
 from ._action import Action, Result, show
 from ._progress import progress
 
-_OWN_OPTIONS = ("replay_with", "until", "max_age", "output")
+OWN_OPTIONS = ("until", "max_age", "output")
+# No module runs in a drill, so the action validates the options.
 _OPTIONS: t.Mapping[str, t.Any] = {
     "src": {"type": "path", "required": True},
     "replay_with": {"type": "str", "required": True, "context": {"form": "command"}},
@@ -47,22 +47,17 @@ _OPTIONS: t.Mapping[str, t.Any] = {
 _WITHOUT_CLUSTER: Result = {"damaged_members": [], "removed": [], "seconds": None, "bytes_per_second": None}
 
 
-def is_drill(task_args: Result) -> bool:
-    """Returns whether a task has an option that only a drill takes, or a directory as its source."""
-    has_own_option = any(task_args.get(name) is not None for name in _OWN_OPTIONS)
-    return has_own_option or parse_location(str(task_args.get("src") or "")) is not None
-
-
 def run_drill(action: Action, task_args: Result, check_mode: bool) -> Result:
-    """Selects, replays and verifies the files for the target, and returns the task's result. Raises InvalidOption."""
+    """Selects, replays and verifies the files for the target, and returns the task's result.
+
+    Raises InvalidOption, Refused and EtcdError.
+    """
     options = _parse(task_args)
     try:
         with _plaintext.temporary_directory() as work:
             return _drill(action, options, work, check_mode)
-    except (Refused, EtcdError) as cause:
-        return {"failed": True, **failure_result(cause)}
     except OSError as error:
-        return {"failed": True, **failure_result(path_error(options["src"], error))}
+        raise path_error(options["src"], error) from error
 
 
 def _parse(task_args: Result) -> Result:

@@ -365,3 +365,13 @@ def test_drill_fails_if_only_backups_have_followed_the_archive(tmp_path, monkeyp
 
 def test_source_needs_a_binary(tmp_path):
     assert back_up(tmp_path, src=SNAPSHOT)["failed"]
+
+
+@pytest.mark.parametrize("options", [{"until": "end"}, {"max_age": 60}, {"output": "/latest.db"}], ids=str)
+def test_option_of_a_drill_takes_no_backup(tmp_path, options):
+    assert back_up(tmp_path, dest=tmp_path / "kept", **options)["failed"]
+    assert not (tmp_path / "kept").exists()
+
+
+def test_directory_is_not_rehearsed_as_a_backup(tmp_path):
+    assert code_of(back_up(tmp_path, src=tmp_path, rehearse_with="etcd")) == "path_unusable"
