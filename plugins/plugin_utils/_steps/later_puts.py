@@ -11,11 +11,9 @@ from __future__ import annotations
 import copy
 import math
 import os
-import tempfile
 
 from ...module_utils._core.archive.states import states_of
 from ...module_utils._core.backup.later_writes import BACKUP, DATABASE, INCREMENT, UNLISTED, KnownState, later_states
-from ...module_utils._core.backup.names import time_in_name
 from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.keys.patterns import Selection
 from ...module_utils._core.keys.sources import Source, lost_values
@@ -26,9 +24,7 @@ from ...module_utils._core.role.data import key_restore, later_sources, replay
 from ...module_utils._core.role.data.key_commands import later_puts_text
 from ...module_utils._core.role.data.later_sources import Span
 from ...module_utils._core.role.data.later_states import backup_state, stored_states
-from ...module_utils._operations.archive.bucket_files import BucketFiles
-from ...module_utils._operations.archive.survey import Survey
-from ...module_utils._operations.backup.encrypted import NO_IDENTITY
+from ...module_utils._operations.archive.known_states import survey_around
 from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.keys.sources import read_history, read_increments, read_leases
@@ -159,9 +155,7 @@ def _all_states(step: Step) -> list[KnownState]:
     if host:
         listings.append((host, restore_source.list_backups(step, host, directory=os.path.dirname(path))))
     else:
-        since = time_in_name(os.path.basename(path))
-        survey = Survey(BucketFiles().add_around(path), NO_IDENTITY, tempfile.gettempdir(), since)
-        states += [state for history in survey.histories for state in states_of(history)]
+        states += [state for history in survey_around(path).histories for state in states_of(history)]
     for place, listing in listings:
         states += [later_sources.listed_state(place, backup) for backup in listing["backups"]]
     return states

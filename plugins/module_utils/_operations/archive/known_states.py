@@ -43,19 +43,23 @@ def states_on_controller(backup_dir: str) -> list[KnownState]:
     return Survey(BucketFiles().add_tree(backup_dir, levels=1), NO_IDENTITY, tempfile.gettempdir()).states()
 
 
+def survey_around(backup: str) -> Survey:
+    """Describes the files around a named backup, without decrypting any. Raises OSError."""
+    since = time_in_name(os.path.basename(backup))
+    return Survey(BucketFiles().add_around(backup), NO_IDENTITY, tempfile.gettempdir(), since)
+
+
 def require_latest(path: str, snapshot: Snapshot, data_dir: str) -> None:
     """Raises Refused if a file around the snapshot at `path` is ahead of that snapshot and the replaced data.
 
     `snapshot` describes its verified plain copy. Raises OSError.
     """
     result = named_state(path, with_name(snapshot, path))
-    files = BucketFiles().add_around(path)
-    survey = Survey(files, NO_IDENTITY, tempfile.gettempdir(), since=time_in_name(os.path.basename(path)))
     own = os.path.join(os.path.dirname(path), "")
     # The directories beside a copied snapshot are unrelated, unless they have the uploads of other hosts.
     known = [
         state
-        for state in survey.states_around(result)
+        for state in survey_around(path).states_around(result)
         if state.path.startswith(own) or time_in_name(os.path.basename(state.path))
     ]
     later = later_states(result, known, settled=states_on_host(data_dir, ()))

@@ -104,7 +104,7 @@ def _verify_and_describe(path: str, descriptor: int, counts_keys: bool) -> Snaps
         counter = KeyCounter(_reader(descriptor)) if counts_keys else None
         keys = verify_database(_reader(descriptor), counter.add if counter else None).keys
     except (InvalidDatabase, DamagedPage) as error:
-        raise damaged_at_source(path, str(error)) from error
+        raise DamagedDatabase(path, str(error)) from error
     return _describe(path, descriptor)._replace(keys=keys, key_count=counter.total if counter else None)
 
 
@@ -113,9 +113,9 @@ def _describe(path: str, descriptor: int) -> Snapshot:
     try:
         content = read_content(_reader(descriptor))
     except (InvalidDatabase, DamagedPage) as error:
-        raise damaged_at_source(path, str(error)) from error
+        raise DamagedDatabase(path, str(error)) from error
     if content.problems:
-        raise damaged_at_source(path, "; ".join(content.problems))
+        raise DamagedDatabase(path, "; ".join(content.problems))
     return Snapshot(
         path=path,
         size=os.fstat(descriptor).st_size,
@@ -152,11 +152,6 @@ def with_name(snapshot: Snapshot, path: str) -> Snapshot:
 def path_error(path: str, error: OSError) -> Refused:
     """Converts an OSError to a refusal that names the error's file, or else `path`."""
     return Refused(snapshot_refusals.unusable_path(error.filename or path, error.strerror or str(error)))
-
-
-def damaged_at_source(path: str, problem: str) -> Refused:
-    """Returns the error for a snapshot whose database was already damaged on the member."""
-    return DamagedDatabase(path, problem)
 
 
 def _read_meta(path: str, descriptor: int, size: int) -> Meta:

@@ -12,7 +12,6 @@ from ..._core.keys.kubernetes.layout import MANAGER_LEASE
 from ..._core.records.keys import KeyHistoryData
 from ..._formats.bbolt.database import ReadAt
 from ..._formats.bbolt.database_content import read_content
-from ..._formats.bbolt.database_pages import Database
 from ..._formats.bbolt.key_count import parse_revision_key
 from ..._formats.bbolt.key_digests import read_records
 from ..._formats.kubernetes_objects import lease_renewal
@@ -21,17 +20,17 @@ from ..._formats.wire_format import Fields, decode
 from ..data.database_file import open_database
 from .outline import outline_of
 from .search import Search
+from .sources import read_leases
 
 # Bounds the memory. The expiry of further keys is listed as a deletion.
 _MAX_EXPIRING_KEYS = 200_000
-_LEASE_ID_MASK = (1 << 64) - 1
 
 
 class _ExpiringKeys:
     """The keys whose lease has ended before the snapshot. Their deletions are no accidents, and cannot be undone."""
 
-    def __init__(self, read_at: ReadAt) -> None:
-        self._leases = {int.from_bytes(key, "big") for key, _value in Database(read_at).items(b"lease")}
+    def __init__(self, leases: t.Container[int]) -> None:
+        self._leases = leases
         self._hashes: set[int] = set()
 
     def add(self, fields: Fields) -> bool:
@@ -39,7 +38,7 @@ class _ExpiringKeys:
         key_hash = hash(fields["key"])
         was_expiring = key_hash in self._hashes
         self._hashes.discard(key_hash)
-        lease = fields.get("lease", 0) & _LEASE_ID_MASK
+        lease = fields.get("lease", 0)
         if lease and lease not in self._leases and len(self._hashes) < _MAX_EXPIRING_KEYS:
             self._hashes.add(key_hash)
         return was_expiring
@@ -55,7 +54,7 @@ def search_history(snapshot: str, patterns: t.Sequence[str] = (), source_revisio
         first = max(content.compacted_revision or 0, 1)
         last = content.revision or first
         search = Search(outline_of(snapshot, patterns, first), patterns, source_revision or 0)
-        expiring = _ExpiringKeys(read_at)
+        expiring = _ExpiringKeys(read_leases(snapshot))
         begins_at = 0
         for revision, fields, is_deletion, is_bulk in _stored_writes(read_at, last):
             was_expiring = expiring.add(fields)

@@ -24,7 +24,7 @@ from ..._formats.raft.bootstrap_files import (
     members_bucket,
     raft_state,
 )
-from ..backup.verification import CHECKSUM_BYTES, damaged_at_source
+from ..backup.verification import CHECKSUM_BYTES, DamagedDatabase
 from ..host.atomic import flush
 from .root_password import read_root_hash, store_root_hash
 
@@ -96,7 +96,7 @@ def _write_database(new_member: NewMember, path: str) -> None:
             )
             pieces = transaction.file_writes()
         except DamagedPage as error:
-            raise damaged_at_source(new_member.snapshot.path, str(error)) from error
+            raise DamagedDatabase(new_member.snapshot.path, str(error)) from error
         for piece in pieces:
             os.pwrite(file.fileno(), piece.content, piece.position)
 
