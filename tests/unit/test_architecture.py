@@ -39,6 +39,7 @@ PURE = {
     "base64",
     "binascii",
     "bisect",
+    "datetime",
     "difflib",
     "enum",
     "functools",
@@ -59,12 +60,16 @@ PURE = {
 }
 PURE_PARTS = {"collections.abc", "urllib.parse"}
 IMPURE_BUILTINS = {"__import__", "breakpoint", "eval", "exec", "input", "open", "print"}
+# These read the clock or the local time zone, or can return a time without a zone, which counts as local.
+IMPURE_METHODS = {"now", "utcnow", "today", "astimezone", "utcfromtimestamp", "fromisoformat", "strptime"}
+ZONE_KEYWORDS = {"datetime": "tzinfo", "fromtimestamp": "tz"}
 
 IMPORT_IN_ISOLATION = textwrap.dedent(
     """
-    import importlib, os, sys
+    # datetime imports time. Another test keeps the core from reading the clock through it.
+    import datetime, importlib, os, sys
 
-    BLOCKED = {"ansible", "asyncio", "datetime", "etcd3", "grpc", "http", "logging", "requests", "select", "selectors",
+    BLOCKED = {"ansible", "asyncio", "etcd3", "grpc", "http", "logging", "requests", "select", "selectors",
     "socket", "ssl", "subprocess", "time"}
 
     class Blocker:
@@ -175,6 +180,37 @@ def test_the_core_neither_reads_nor_prints(path):
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Name)
     }
     assert not calls & IMPURE_BUILTINS
+
+
+def clock_and_zone_reads(source: str) -> list[str]:
+    """Returns the calls whose result can depend on the clock or the local time zone."""
+    reads = []
+    for node in ast.walk(ast.parse(source)):
+        if isinstance(node, ast.Call):
+            name = ast.unparse(node.func).rpartition(".")[2]
+            lacks_zone = name in ZONE_KEYWORDS and ZONE_KEYWORDS[name] not in {given.arg for given in node.keywords}
+            if name in IMPURE_METHODS or lacks_zone:
+                reads.append(ast.unparse(node))
+    return reads
+
+
+def test_the_core_reads_neither_the_clock_nor_the_local_time_zone():
+    assert {path: reads for path in CORE if (reads := clock_and_zone_reads(path.read_text()))} == {}
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        "datetime.now(timezone.utc)",
+        "datetime.datetime.utcnow()",
+        "date.today()",
+        "moment.astimezone()",
+        "datetime.fromtimestamp(0)",
+        "datetime(2027, 1, 2)",
+    ],
+)
+def test_read_of_the_clock_or_the_local_time_zone_is_detected(call):
+    assert clock_and_zone_reads(call) == [call]
 
 
 @pytest.mark.parametrize("layer", ALLOWED_IMPORTS)

@@ -9,6 +9,7 @@ import os
 import time
 import typing as t
 
+from .._core.state.times import utc_text
 from .._core.tls.ca_directory import CaKey, protection_of
 from .._core.tls.renewal import SECONDS_PER_DAY
 from .._formats.pki.x509 import InvalidCertificate, read_certificate
@@ -64,4 +65,4 @@ def _extend_if_due(module: AnsibleModule, path: str, now: float) -> Result:
         )
         if not module.check_mode:
             replace_file(os.path.realpath(path), new_certificate, 0o644, keep_access=True)
-    return {"changed": is_due, "not_after": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(not_after))}
+    return {"changed": is_due, "not_after": utc_text(not_after)}

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import calendar
 import os
 import time
 import typing as t
@@ -14,6 +13,7 @@ from .._client.errors import EtcdError
 from .._core.output.textfile import HostState, textfile_text
 from .._core.service.jobs import ARCHIVE, BACKUP, MAINTAIN
 from .._core.state.quorum import alarms_of
+from .._core.state.times import unix_time
 from .._formats.pki.x509 import InvalidCertificate, read_certificates
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
@@ -86,9 +86,7 @@ def _last_success_times(jobs: t.Mapping[str, Settings]) -> dict[str, float]:
 
 
 def _parse_timestamp(text: str | None) -> int | None:
-    if not text:
-        return None
-    return calendar.timegm(time.strptime(text, "%Y-%m-%dT%H:%M:%SZ"))
+    return int(unix_time(text)) if text else None
 
 
 def _certificate_expiries(path: str) -> list[tuple[str, bool, float]]:

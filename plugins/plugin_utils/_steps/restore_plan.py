@@ -5,21 +5,16 @@
 
 from __future__ import annotations
 
-import time
-
 from ...module_utils._core.backup.leases import snapshot_time
 from ...module_utils._core.records.snapshots import ContentsData, HostFile
 from ...module_utils._core.role.data import restoration
 from ...module_utils._core.role.data.disposal import DataByHost
+from ...module_utils._core.state.times import utc_text
 from ...module_utils._operations.restore.contents import Contents
 from ...module_utils._operations.restore.root_password import match_root_password
 from .._action import Result
 from .._step import Call, Step
 from .change import data_paths
-
-
-def _time_text(seconds: float) -> str:
-    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
 def describe_contents(
@@ -55,7 +50,7 @@ def compare_with_snapshot(step: Step, replaced: DataByHost) -> str:
     if not host:
         return restoration.comparison_text(step.run, None)
     data = replaced[host]
-    modified = _time_text(data["modified"]) if data["modified"] else None
+    modified = utc_text(int(data["modified"])) if data["modified"] else None
     column = restoration.Column(
         "Replaced data",
         modified,
