@@ -16,7 +16,6 @@ from ..refusals.refusal import ACCEPTABLE, CODES
 from ..state import peer_urls
 from ..state.cluster_name import composed_name
 from ..state.versions import EXAMPLE_VERSION
-from . import cron
 
 Check = t.Callable[[t.Any], str]
 """A function that returns an error message for a value, or "" if the value is valid."""
@@ -29,6 +28,8 @@ def names(text: str) -> frozenset[str]:
 
 _VERSION = r"[0-9]+[.][0-9]+[.][0-9]+"
 _MAX_PORT = 65535
+# A calendar expression has at most four fields, and only a timestamp follows its @.
+_CRON = re.compile(r"\s*(@[A-Za-z]|[0-9*][0-9*,/-]*(\s+\S+){4})")
 # A common name is limited to 64 characters, and a CA's name is the cluster name plus a suffix.
 _MAX_NAME_LENGTH = 56
 # Certificate timestamps have a four-digit year.
@@ -222,10 +223,8 @@ def calendar(value: str) -> str:
     """
     if value.isdigit():
         return "It must be a systemd calendar expression. Quote a time: YAML reads 12:30 as the number 750."
-    if cron.is_cron(value):
-        converted = cron.as_calendar(value)
-        remedy = f"Use '{converted}'." if converted else "For example, '0 3 * * *' is '*-*-* 03:00:00'."
-        return f"It must be a systemd calendar expression, not a cron expression. {remedy}"
+    if _CRON.match(value):
+        return "It must be a systemd calendar expression, not a cron expression: '0 3 * * *' is '*-*-* 03:00:00'."
     if not fits_unit_line(value):
         return "It must be a systemd calendar expression on one line."
     return ""

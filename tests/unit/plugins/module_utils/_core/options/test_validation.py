@@ -173,16 +173,16 @@ CALENDAR = (
 )  # fmt: skip
 
 
-@pytest.mark.parametrize("expression", CALENDAR)
+@pytest.mark.parametrize("expression", [*CALENDAR, "@1893456000", "Mon *-*-* 03:00 UTC", "*-*-* *:*:00"])
 def test_calendar_expression_is_a_valid_schedule(expression):
     assert problems({"etcd_cluster_backup_schedule": expression}) == ()
 
 
 @pytest.mark.parametrize("name", ["etcd_cluster_backup_schedule", "etcd_cluster_maintain_schedule"])
-@pytest.mark.parametrize(("cron", "calendar"), [("30 4 * * 0", "Sun *-*-* 04:30:00"), ("@reboot", "*-*-* 03:00:00")])
-def test_the_error_for_a_cron_expression_has_the_systemd_form(name, cron, calendar):
+@pytest.mark.parametrize("cron", ["30 4 * * 0", "*/15 */6 * * *", " 5,35  8-12/2 1 JAN *", "0 0 3 * * ?", "@daily"])
+def test_cron_expression_is_refused_with_an_example(name, cron):
     (problem,) = problems({name: cron})
-    assert calendar in problem
+    assert "*-*-* 03:00:00" in problem
 
 
 @pytest.mark.parametrize(("length", "count"), [(1, 0), (56, 0), (57, 1)])
