@@ -226,14 +226,13 @@ processes:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver_client_files
-from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import UnloggedModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 
 def main() -> None:
     module = UnloggedModule(argument_spec=OPTIONS, supports_check_mode=True)
-    run_module(module, lambda: deliver_client_files(module.params, runner_of(module), module.check_mode))
+    run_module(module, lambda: deliver_client_files(module.params, module.check_mode))
 
 
 if __name__ == "__main__":

@@ -47,7 +47,6 @@ diff:
   returned: success
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.member_image_binary import provide_binary
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
@@ -62,7 +61,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    run_module(module, lambda: provide_binary(module.params, runner_of(module), module.check_mode))
+    run_module(module, lambda: provide_binary(module.params, module.check_mode))
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .commands import runner_of
+from .._operations.host.programs import run_in_task
 from .etcd_module import validate_options
 
 if t.TYPE_CHECKING:
@@ -35,7 +35,7 @@ def run_preflight(module: AnsibleModule, staged: t.Mapping[str, str]) -> list[st
     from .member_preflight import OPTIONS, preflight  # pylint: disable=import-outside-toplevel
 
     options = validate_options(module, OPTIONS, {**module.params["preflight"], "staged": staged})
-    return list(preflight(options, runner_of(module))["warnings"])
+    return list(preflight(options, run_in_task)["warnings"])
 
 
 def verify_handshakes(module: AnsibleModule) -> None:

@@ -17,7 +17,7 @@ from .._operations.clients.delivery import Client, Delivery
 from .._operations.clients.history import History
 from .._operations.clients.processes import running_processes
 from .._operations.host.host_files import HostFileProblem
-from .._operations.host.programs import Runner
+from .._operations.host.programs import run_in_task
 from .etcd_host_files import diff_of
 from .etcd_module import VERBATIM
 from .results import Result
@@ -61,7 +61,7 @@ OPTIONS: dict[str, t.Any] = {
 }
 
 
-def deliver_client_files(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+def deliver_client_files(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Installs a client's files and reloads it, or with `request_reload` only schedules a reload. Raises EtcdError."""
     client = _client_of(params)
     try:
@@ -70,7 +70,7 @@ def deliver_client_files(params: t.Mapping[str, t.Any], run: Runner, check_mode:
             **_describe_certificate(params),
             **_describe_processes(params),
         }
-        delivery = Delivery(client, run)
+        delivery = Delivery(client, run_in_task)
         if params.get("request_reload"):
             return {"changed": client_state["installed"] and delivery.request_reload(check_mode)}
         warning = "" if check_mode else _apply_delivery(delivery, params)

@@ -11,7 +11,7 @@ import typing as t
 
 from .._operations.host.accounts import ensure_account
 from .._operations.host.host_files import Access, Difference, Directory, File, HostFileProblem, Rename, ensure_files
-from .commands import runner_of
+from .._operations.host.programs import run_in_task
 from .etcd_module import VERBATIM, UnloggedModule
 
 if t.TYPE_CHECKING:
@@ -72,7 +72,7 @@ ALL_OPTIONS = {**OPTIONS, "account": _ACCOUNT}
 def main() -> None:
     module = UnloggedModule(argument_spec=ALL_OPTIONS, supports_check_mode=True)
     try:
-        module.exit_json(**ensure_account_and_files(module.params, runner_of(module), module.check_mode))
+        module.exit_json(**ensure_account_and_files(module.params, run_in_task, module.check_mode))
     except HostFileProblem as problem:
         module.fail_json(msg=f"{problem}.")
 

@@ -37,13 +37,12 @@ from .._operations.host.file_facts import (
 )
 from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
-from .._operations.host.programs import Runner, binary_version
+from .._operations.host.programs import Runner, binary_version, run_in_task
 from .._operations.host.restart_loop import find_running_service, outlives_start, settled
 from .._operations.host.service import Service, can_sandbox
 from .._operations.host.service_environment import marker_variables, settings_needing_restart
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
-from .commands import runner_of
 from .etcd_module import VERBATIM, UnloggedModule
 from .host_info_settings import (
     current_settings,
@@ -137,7 +136,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        module.exit_json(**describe_host(module.params, runner_of(module)))
+        module.exit_json(**describe_host(module.params, run_in_task))
     except OSError:
         # Only a failure needs it.
         from .host_info_failure import disk_failure  # pylint: disable=import-outside-toplevel

@@ -14,6 +14,7 @@ from .._core.member.plan import STOPPABLE, Goal
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import ApplyFailed
 from .._operations.data.data_dir import inspect_data_dir
+from .._operations.host.programs import run_in_task
 from .._operations.member.restart import Timeouts, require_writable, restart, roll_back, running_directories
 from .._operations.service.activation import Activation
 from .._operations.service.dependents import start_dependents
@@ -21,7 +22,6 @@ from .._operations.service.staged_files import STAGED, Change
 from .._operations.service.supervisor import supervisor_of
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
 from .change_access import locked_change, require_lease
-from .commands import runner_of
 from .etcd_module import EtcdModule
 from .outcome import outcome_data
 from .results import Result, run_module
@@ -30,7 +30,6 @@ if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
     from .._core.state.model import Member
-    from .._operations.host.programs import Runner
 
 
 def main() -> None:
@@ -61,13 +60,12 @@ def restart_member(module: AnsibleModule) -> Result:
     Raises ApplyFailed, EtcdError, InvalidEndpoint, Refused.
     """
     params = module.params
-    run = runner_of(module)
     unit = params["service"]
     timeouts = Timeouts(params["wait_timeout"], params["stall_timeout"])
     data_dir = params["data_dir"]
     awaits_return = params["wait_for_return"]
     check_mode = module.check_mode
-    directories = _member_directories(params, run)
+    directories = _member_directories(params)
     goal = _stoppable_goal(params, directories)
     require_writable(params["name"], *directories, params["accept"])
     with EndpointPool(connection_of(params)) as pool, contextlib.ExitStack() as stack:
@@ -75,7 +73,7 @@ def restart_member(module: AnsibleModule) -> Result:
         change = Change("", unit)
 
         def activation() -> Activation:
-            return Activation(run, change, timeouts.wait_timeout)
+            return Activation(run_in_task, change, timeouts.wait_timeout)
 
         def restart_own_unit(member: Member) -> None:
             """Activates any staged files, restarts the unit or static pod, and verifies that etcd has started."""
@@ -85,7 +83,7 @@ def restart_member(module: AnsibleModule) -> Result:
             if params["change_record"]:
                 change = stack.enter_context(locked_change(module, params["change_record"]))
             activation().activate(member.peer_urls)
-            supervisor_of(run, unit, params["manifest"], data_dir).restart(timeouts.wait_timeout)
+            supervisor_of(run_in_task, unit, params["manifest"], data_dir).restart(timeouts.wait_timeout)
             activation().verify_start()
 
         try:
@@ -94,13 +92,13 @@ def restart_member(module: AnsibleModule) -> Result:
             if change.phase != STAGED:
                 stop.cause = roll_back(pool, goal, stop, activation(), timeouts)
                 with contextlib.suppress(EtcdError):
-                    start_dependents(run, unit, timeouts.wait_timeout)
+                    start_dependents(run_in_task, unit, timeouts.wait_timeout)
             raise
         if awaits_return:
             change.commit()
     # Before the next member stops, so that its dependents are not down on two hosts at once.
     if awaits_return and not check_mode and not params["manifest"]:
-        start_dependents(run, unit, timeouts.wait_timeout)
+        start_dependents(run_in_task, unit, timeouts.wait_timeout)
     member = outcome.target
     status = None
     if member and awaits_return and not check_mode:
@@ -109,9 +107,9 @@ def restart_member(module: AnsibleModule) -> Result:
     return {**outcome_data(outcome, check_mode), "version": version, "seconds": seconds}
 
 
-def _member_directories(params: t.Mapping[str, t.Any], run: Runner) -> tuple[str, str]:
+def _member_directories(params: t.Mapping[str, t.Any]) -> tuple[str, str]:
     """Returns the data directory and any separate WAL directory of this host's member. Each is empty if unknown."""
-    data_dir, wal_dir = ("", "") if params["manifest"] else running_directories(run, params["service"])
+    data_dir, wal_dir = ("", "") if params["manifest"] else running_directories(run_in_task, params["service"])
     if params["data_dir"] and (not data_dir or inspect_data_dir(params["data_dir"]).member_id):
         return params["data_dir"], ""
     return data_dir, wal_dir

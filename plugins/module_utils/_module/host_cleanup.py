@@ -9,7 +9,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from .._client.errors import EtcdError
 from .._operations.host.cleanup import clean_up
-from .commands import runner_of
+from .._operations.host.programs import run_in_task
 
 
 def main() -> None:
@@ -17,7 +17,7 @@ def main() -> None:
     options = {"units": strings, "if_empty": strings, "kept": strings, "paths": {**strings, "elements": "path"}}
     module = AnsibleModule(argument_spec=options, supports_check_mode=True)
     try:
-        deleted, remaining = clean_up(runner_of(module), **module.params, check=module.check_mode)
+        deleted, remaining = clean_up(run_in_task, **module.params, check=module.check_mode)
     except EtcdError as error:
         module.fail_json(msg=f"{error.message}. {error.next_step}")
     except OSError as error:

@@ -14,11 +14,10 @@ from ansible.module_utils.basic import AnsibleModule
 from .._core.state.versions import is_same_release
 from .._operations.host.atomic import remove_tree
 from .._operations.host.host_files import Access, Directory, HostFileProblem, Rename, ensure_files
-from .._operations.host.programs import Runner, binary_version
+from .._operations.host.programs import Runner, binary_version, run_in_task
 from .._operations.host.release_archive import checksum_of, unpack
 from .._operations.host.selinux import restore_contexts
 from . import etcd_host_files
-from .commands import runner_of
 from .etcd_module import validate_options
 
 Result = t.Dict[str, t.Any]
@@ -43,11 +42,10 @@ def provide_binaries(module: AnsibleModule) -> None:
         module.exit_json(changed=True)
     try:
         params = module.params
-        run = runner_of(module)
         _verify_checksum(params["archive"], params["checksum"])
         file_options = validate_options(module, etcd_host_files.ALL_OPTIONS, params["host_files"] or {})
-        files_result = etcd_host_files.ensure_account_and_files(file_options, run, check=False)
-        module.exit_json(**_stage_and_install(params, run), diff=files_result["diff"])
+        files_result = etcd_host_files.ensure_account_and_files(file_options, run_in_task, check=False)
+        module.exit_json(**_stage_and_install(params, run_in_task), diff=files_result["diff"])
     except HostFileProblem as problem:
         module.fail_json(msg=f"{problem}.")
     except OSError as error:

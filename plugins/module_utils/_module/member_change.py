@@ -15,6 +15,7 @@ from .._operations.host.atomic import flush
 from .._operations.host.history import encode_history
 from .._operations.host.host_files import HostFileProblem
 from .._operations.host.proc import replaced_binary
+from .._operations.host.programs import run_in_task
 from .._operations.host.restart_loop import find_running_service
 from .._operations.host.service import find_service
 from .._operations.service.activation import ALWAYS, IF_CHANGED, UNLESS_READY, Activation
@@ -22,7 +23,6 @@ from .._operations.service.staged_files import Change
 from . import change_checks, etcd_host_files
 from .advice_context import render_for_task
 from .change_access import locked_change, require_lease
-from .commands import runner_of
 from .etcd_module import VERBATIM, UnloggedModule, validate_options
 from .results import Result, failure_result, run_module
 
@@ -79,9 +79,7 @@ def change_member(module: AnsibleModule) -> Result:
             result["changed"] |= _remove_obsolete(params["obsolete"], module.check_mode)
             result["warnings"] = _check_staged_files(module, change, result["changed"])
         elif module.check_mode:
-            would_start = (
-                params["state"] == "started" and not find_running_service(runner_of(module), change.service).pid
-            )
+            would_start = params["state"] == "started" and not find_running_service(run_in_task, change.service).pid
             result = {"changed": would_start or os.path.exists(change.record)}
         else:
             result = _apply_change(module, change)
@@ -142,7 +140,7 @@ def _stage_files(module: AnsibleModule, change: Change) -> Result:
             diff["before"] = "the unit of another tool\n"
     if module.check_mode:
         return result
-    if not result["changed"] and not replaced_binary(find_service(runner_of(module), change.service).pid):
+    if not result["changed"] and not replaced_binary(find_service(run_in_task, change.service).pid):
         change.discard()
         return result
     change.program = params["program"]
@@ -205,7 +203,7 @@ def _advance_change(module: AnsibleModule, change: Change) -> Result:
     """Activates, starts, commits or rolls back a staged change, as `state` requests. A rollback always raises."""
     params = module.params
     state = params["state"]
-    activation = Activation(runner_of(module), change, params["wait_timeout"])
+    activation = Activation(run_in_task, change, params["wait_timeout"])
     if state == "activated":
         return {"changed": bool(change.activate(params["only"]))}
     if state == "started":

@@ -26,13 +26,12 @@ from .._operations.discovery.schedule import foreign_job_units
 from .._operations.discovery.scripts import find_script
 from .._operations.host.interfaces import describe_interfaces
 from .._operations.host.local_address import is_local
-from .._operations.host.programs import Runner
+from .._operations.host.programs import Runner, run_in_task
 from .._operations.host.service import find_service
 from .._operations.host.service_environment import read_environment_file
 from .._operations.host.system_facts import describe_system
 from .._operations.lease import lease_file
 from .._operations.service.dependencies import STARTED_BY, follow_dependencies
-from .commands import runner_of
 from .etcd_module import VERBATIM, UnloggedModule
 
 Result = t.Dict[str, t.Any]
@@ -59,7 +58,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        module.exit_json(changed=False, **discover(module.params, runner_of(module)))
+        module.exit_json(changed=False, **discover(module.params, run_in_task))
     except (OSError, UnicodeError) as error:
         module.fail_json(msg=f"Cannot read the host's etcd configuration: {error}. Check it, and run with become.")
 

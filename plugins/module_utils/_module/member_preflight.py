@@ -14,14 +14,13 @@ from .._client.errors import PREFLIGHT_FAILED, EtcdError
 from .._core.config.environment import text_of
 from .._core.service.preflight import PreflightFailed
 from .._core.service.unit_check import service_values
-from .._operations.host.programs import Runner
+from .._operations.host.programs import Runner, run_in_task
 from .._operations.host.service import find_service
 from .._operations.host.service_environment import read_environment_file
 from .._operations.service.preflight_ports import check_ports
 from .._operations.service.preflight_quota import check_changed_quota
 from .._operations.service.preflight_systemd import check_calendar, check_unit, live_unit
 from .._operations.service.trial import Candidate, run_trial
-from .commands import runner_of
 from .results import Result, run_module
 
 OPTIONS: dict[str, t.Any] = {
@@ -48,7 +47,7 @@ def main() -> None:
         required_by={"unit": "service"},
         supports_check_mode=True,
     )
-    run_module(module, lambda: preflight(module.params, runner_of(module)))
+    run_module(module, lambda: preflight(module.params, run_in_task))
 
 
 def preflight(params: t.Mapping[str, t.Any], run: Runner) -> Result:

@@ -19,10 +19,10 @@ from ansible.module_utils.basic import AnsibleModule
 
 from .._operations.backup.staging import copy_privately, make_room, remove_abandoned
 from .._operations.backup.verification import path_error, require_unchanged
+from .._operations.host.programs import run_in_task
 from .._operations.restore.member_logs import describe_logs, open_member_data
 from .._operations.restore.replay_source import Archived, Source
 from .._operations.restore.restore_records import describe_earlier_restores
-from .commands import runner_of
 from .results import Result, run_module
 
 
@@ -152,7 +152,7 @@ def _replay_onto_backup(module: AnsibleModule, source: Source) -> Result:
         if params["image"]:
             from .._operations.host.image_binary import temporary_binary
 
-            program = stack.enter_context(temporary_binary(runner_of(module), params["image"], params["data_dir"]))
+            program = stack.enter_context(temporary_binary(run_in_task, params["image"], params["data_dir"]))
         members = {host: Checkpoint(**fields) for host, fields in params["checkpoints"].items()}
         options = {name: params[name] for name in ("last_index", "only_keys", "accept", "harmless_size")}
         request = ReplayRequest(source, program=program, members=members, **options)

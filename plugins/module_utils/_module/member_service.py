@@ -12,7 +12,7 @@ from .._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.rejoin import Rejoin
 from .._operations.host.atomic import flush, replace_file
-from .._operations.host.programs import Runner
+from .._operations.host.programs import Runner, run_in_task
 from .._operations.host.restart_loop import settled
 from .._operations.host.service import find_service
 from .._operations.restore.paths import resolve_layout
@@ -20,7 +20,6 @@ from .._operations.restore.swap import require_stopped, staged_database, swap
 from .._operations.service.dependents import record_dependents, start_dependents, stopped_dependents
 from .._operations.service.supervisor import supervisor_of
 from .._operations.service.unit_control import change_links, systemctl
-from .commands import runner_of
 from .etcd_module import EtcdModule
 from .results import Result, run_module
 
@@ -65,7 +64,7 @@ def main() -> None:
         required_if=REQUIRED_IF,
         supports_check_mode=True,
     )
-    run_module(module, lambda: control_service(module.params, runner_of(module), module.check_mode))
+    run_module(module, lambda: control_service(module.params, run_in_task, module.check_mode))
 
 
 def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:

@@ -108,7 +108,7 @@ def systemd_with(pid):
 
 
 def inspected(pid, **options):
-    with mock.patch.object(etcd_host_info, "runner_of", return_value=systemd_with(pid)):
+    with mock.patch.object(etcd_host_info, "run_in_task", systemd_with(pid)):
         return run_main("etcd_host_info", {"name": "n1", "peer_urls": [], **options})["host"]["past"]
 
 

@@ -76,7 +76,7 @@ def outdated(member: Member, release: str, settings: dict) -> list[str]:
         return 0, f"etcd Version: {release}\n", ""
 
     host = {"name": "n1", "peer_urls": [member.peer_url], "data_dir": str(member.data_dir), "settings": settings}
-    with mock.patch(f"{etcd_host_info.__name__}.runner_of", return_value=run):
+    with mock.patch(f"{etcd_host_info.__name__}.run_in_task", run):
         return run_main("etcd_host_info", host)["host"]["outdated"]
 
 

@@ -5,9 +5,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
+import signal
 import subprocess
 import typing as t
+
+from ..._core.config.architecture import architecture_environment
 
 # Runs a command and returns its exit code, stdout and stderr.
 Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
@@ -15,6 +19,8 @@ Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
 # sudo's secure_path omits /usr/local on RHEL, and a user's PATH omits sbin on Debian.
 _DIRECTORIES = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin", "/opt/bin", "/snap/bin")
 _TIMEOUT_SECONDS = 60
+# The exit code of a shell for a missing program.
+_NOT_RUN = 127
 
 
 def search_path() -> str:
@@ -22,13 +28,45 @@ def search_path() -> str:
     return os.pathsep.join(dict.fromkeys(filter(None, (*os.get_exec_path(), *_DIRECTORIES))))
 
 
-def run_program(command: list[str]) -> tuple[int, str, str]:
-    """Runs a short command outside a module, as a Runner."""
+def execute(
+    command: t.Sequence[str], seconds: float | None, output: t.IO[bytes] | int, environment: t.Mapping[str, str]
+) -> subprocess.CompletedProcess[str]:
+    """Runs a command without a shell, a terminal or input. Raises OSError, or TimeoutExpired after `seconds`.
+
+    `output` receives stdout and stderr. On a timeout or an interruption, the command and its children are killed.
+    """
+    with subprocess.Popen(
+        command,
+        env={**environment, "PATH": search_path()},
+        stdin=subprocess.DEVNULL,
+        stdout=output,
+        stderr=output,
+        encoding="utf-8",
+        errors="replace",
+        start_new_session=True,
+    ) as process:
+        try:
+            stdout, stderr = process.communicate(timeout=seconds)
+        finally:
+            if process.returncode is None:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(process.pid, signal.SIGKILL)
+    return subprocess.CompletedProcess(command, process.returncode, stdout, stderr)
+
+
+def run_program(command: list[str], seconds: float | None = _TIMEOUT_SECONDS) -> tuple[int, str, str]:
+    """Runs a short command, as a Runner. It fails if it cannot be started, or is killed after `seconds`."""
+    environment = {**os.environ, **architecture_environment(os.uname().machine)}
     try:
-        done = subprocess.run(command, capture_output=True, errors="replace", timeout=_TIMEOUT_SECONDS, check=False)
+        done = execute(command, seconds, subprocess.PIPE, environment)
     except (OSError, subprocess.TimeoutExpired) as error:
-        return 1, "", str(error)
+        return _NOT_RUN, "", str(error)
     return done.returncode, done.stdout, done.stderr
+
+
+def run_in_task(command: list[str]) -> tuple[int, str, str]:
+    """Runs a module's command, as a Runner. It may wait for a service for as long as the task's options allow."""
+    return run_program(command, seconds=None)
 
 
 def binary_version(run: Runner, binary: str) -> str:

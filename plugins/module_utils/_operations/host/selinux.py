@@ -8,13 +8,10 @@ from __future__ import annotations
 import errno
 import os
 import shutil
-import subprocess
 import typing as t
 
 from .atomic import flush
-from .programs import search_path
-
-_TIMEOUT_SECONDS = 60
+from .programs import run_program, search_path
 
 
 def restore_contexts(paths: t.Iterable[str]) -> None:
@@ -27,9 +24,8 @@ def restore_contexts(paths: t.Iterable[str]) -> None:
     names = sorted({os.path.abspath(path) for path in paths})
     if not (program and names):
         return
-    try:
-        subprocess.run([program, "-i", *names], capture_output=True, text=True, check=True, timeout=_TIMEOUT_SECONDS)
-    except subprocess.SubprocessError as error:
-        cause = str(getattr(error, "stderr", "") or error).strip()
-        raise OSError(errno.EIO, f"restorecon failed: {cause}", ", ".join(names)) from error
+    code, _output, errors = run_program([program, "-i", *names])
+    if code:
+        cause = errors.strip() or f"exit code {code}"
+        raise OSError(errno.EIO, f"restorecon failed: {cause}", ", ".join(names))
     flush(*names)

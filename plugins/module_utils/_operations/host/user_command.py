@@ -5,14 +5,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
-import signal
 import subprocess
 import tempfile
 import typing as t
 
-from .programs import search_path
+from .programs import execute
 
 _OUTPUT_BYTES = 500
 
@@ -40,19 +38,11 @@ def run_user_command(arguments: t.Sequence[str], seconds: float, if_slow: str) -
 
 
 def _run_with_timeout(arguments: t.Sequence[str], output: t.IO[bytes], seconds: float, if_slow: str) -> str:
-    """Runs a command, and kills its process group after `seconds`. Returns how it failed; empty if it succeeded."""
-    environment = {**os.environ, "PATH": search_path()}
-    with subprocess.Popen(
-        arguments, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True
-    ) as process:
-        try:
-            code = process.wait(seconds)
-        except subprocess.TimeoutExpired:
-            return f"was killed after {seconds:.0f} s. {if_slow}"
-        finally:
-            if process.returncode is None:
-                with contextlib.suppress(ProcessLookupError):
-                    os.killpg(process.pid, signal.SIGKILL)
+    """Runs a command for at most `seconds`. Returns how it failed; empty if it succeeded."""
+    try:
+        code = execute(arguments, seconds, output, os.environ).returncode
+    except subprocess.TimeoutExpired:
+        return f"was killed after {seconds:.0f} s. {if_slow}"
     if code < 0:
         return f"was killed by signal {-code}"
     if code > 0:

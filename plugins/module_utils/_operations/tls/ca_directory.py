@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import stat
 import subprocess
@@ -14,6 +15,7 @@ from ..._core.tls.ca_directory import PLAIN, CaDirectory, CaKey, protection_of
 from ..._core.tls.ca_state import CA_PATHS
 from ..host.file_facts import read_text_if_exists
 from ..host.git_ignore import checkout_of
+from ..host.programs import execute
 from .ca_key import missing_package, signing_problem
 
 _OTHERS = stat.S_IRWXO
@@ -21,7 +23,6 @@ _GIT_TIMEOUT = 10
 # The exit codes of git check-ignore.
 _GIT_IGNORED = 0
 _GIT_NOT_IGNORED = 1
-_GIT_FAILED = 128
 
 
 def observe_ca_directory(
@@ -129,18 +130,8 @@ def _is_ignored(path: str) -> bool:
     """Returns whether git ignores ca.key in the directory. If git fails, the directory's own .gitignore decides."""
     command = ["git", "-C", path, "check-ignore", "--quiet", "ca.key"]
     environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
-    try:
-        code = subprocess.run(
-            command,
-            env=environment,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
-            timeout=_GIT_TIMEOUT,
-            check=False,
-        ).returncode
-    except (OSError, subprocess.TimeoutExpired):
-        code = _GIT_FAILED
-    if code in (_GIT_IGNORED, _GIT_NOT_IGNORED):
-        return code == _GIT_IGNORED
+    with contextlib.suppress(OSError, subprocess.TimeoutExpired):
+        code = execute(command, _GIT_TIMEOUT, subprocess.DEVNULL, environment).returncode
+        if code in (_GIT_IGNORED, _GIT_NOT_IGNORED):
+            return code == _GIT_IGNORED
     return "*" in (read_text_if_exists(os.path.join(path, ".gitignore")) or "").splitlines()

@@ -12,11 +12,10 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.restore_checks import rehearsal_failed
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import STAGING_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import scratch
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import programs, scratch
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import rehearsal
 
 from tests.integration.modules.driver import run_main
@@ -73,7 +72,7 @@ def as_root(monkeypatch):
 
 def fake_commands(monkeypatch, run):
     """Passes the commands of every module to `run`, which returns the exit code, the output and the errors."""
-    monkeypatch.setattr(AnsibleModule, "run_command", lambda _module, command, **_options: run(command))
+    monkeypatch.setattr(programs, "run_program", lambda command, **_options: run(command))
 
 
 def fake_cluster(monkeypatch, module):

@@ -26,6 +26,11 @@ FILES = {"client.env": "one\n", "ca.crt": "bundle\n"}
 CHANGED = {**FILES, "client.env": "two\n"}
 
 
+@pytest.fixture(autouse=True)
+def without_systemd(monkeypatch):
+    fake_commands(monkeypatch, lambda _command: (127, "", ""))
+
+
 class Host:
     """The reload succeeds unless the file `broken` exists, and the client is healthy unless `sick` does."""
 
@@ -42,7 +47,7 @@ class Host:
             health_command=["test", "!", "-e", str(self.folder / "sick")],
             wait_timeout=1,
         )
-        return deliver_client_files({**params, **options}, lambda _command: (127, "", ""), check_mode)
+        return deliver_client_files({**params, **options}, check_mode)
 
     def fails(self, *arguments, **options):
         with pytest.raises(EtcdError) as raised:
@@ -203,7 +208,6 @@ def test_a_requested_reload_happens_in_the_next_run(host, check_mode, reloads):
 @pytest.mark.option("wait_timeout")
 def test_the_reload_has_the_wait_timeout(host, monkeypatch):
     commands = fake_function(monkeypatch, delivery, "run_user_command")
-    fake_commands(monkeypatch, lambda _command: (127, "", ""))
     run_task(
         "client_files", dest=host.dest, owner=str(os.getuid()), files=FILES, reload_command=["reload"], wait_timeout=9
     )

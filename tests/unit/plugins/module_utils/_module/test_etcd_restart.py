@@ -54,7 +54,7 @@ class Host:
 @pytest.fixture
 def host(monkeypatch, tmp_path):
     host = Host()
-    monkeypatch.setattr(module, "runner_of", lambda _module: host.run)
+    monkeypatch.setattr(module, "run_in_task", host.run)
     monkeypatch.setattr(dependents, "DIRECTORY", str(tmp_path / "state"))
     monkeypatch.setattr(lease_file, "DIRECTORY", str(tmp_path / "leases"))
     # The thread that advances the log would open real connections.
