@@ -13,7 +13,7 @@ import struct
 import time
 import typing as t
 
-from ..host.proc import open_files, read_proc
+from ..host.proc import all_pids, link_target, open_files
 
 # The columns of /proc/net/tcp and tcp6.
 _REMOTE_ADDRESS = 2
@@ -32,10 +32,6 @@ class Socket(t.NamedTuple):
     inode: str
     uid: int
     is_open: bool
-
-
-def all_pids() -> list[int]:
-    return sorted(map(int, filter(str.isdecimal, os.listdir("/proc"))))
 
 
 def watch_connections(
@@ -91,12 +87,8 @@ def _net_directories() -> list[str]:
     by_namespace = {os.readlink("/proc/self/ns/net"): "/proc/self/net"}
     for pid in all_pids():
         with contextlib.suppress(OSError):
-            by_namespace.setdefault(_network_namespace(pid), f"/proc/{pid}/net")
+            by_namespace.setdefault(link_target(pid, "ns/net"), f"/proc/{pid}/net")
     return list(by_namespace.values())
-
-
-def _network_namespace(pid: int) -> str:
-    return read_proc(pid, lambda: os.readlink(f"/proc/{pid}/ns/net"))
 
 
 def _read_sockets(net_dirs: t.Iterable[str], peers: t.Mapping[str, str]) -> set[Socket]:

@@ -12,13 +12,8 @@ import typing as t
 from dataclasses import replace
 
 from ..._core.config.client_processes import Process
-from ..host.proc import command_line, environment, proc_text
-from .connections import all_pids, watch_connections
-
-# Fields of /proc/PID/stat, counted from the one after the name (proc_pid_stat(5)).
-_PARENT = 1
-_TERMINAL = 4
-_STARTED = 19
+from ..host.proc import all_pids, command_line, environment, proc_text, read_stat
+from .connections import watch_connections
 
 
 def running_processes(addresses: t.Iterable[str], seconds: float) -> list[Process]:
@@ -49,12 +44,12 @@ def _with_ancestors(pid: int) -> t.Iterator[int]:
     with contextlib.suppress(OSError):
         while pid > 1:
             yield pid
-            pid = int(_stat_fields(pid)[_PARENT])
+            pid = read_stat(pid).parent
 
 
 def _read_process(pid: int, has_connected: bool) -> Process:
     """Reads a process's command, start time, systemd unit and ETCDCTL_ENDPOINTS from /proc."""
-    stat = _stat_fields(pid)
+    stat = read_stat(pid)
     etcdctl_endpoints = ""
     # Without its environment, a process is judged by its start time.
     with contextlib.suppress(PermissionError):
@@ -62,10 +57,10 @@ def _read_process(pid: int, has_connected: bool) -> Process:
     return Process(
         pid,
         command_line(pid),
-        started=int(stat[_STARTED]) / os.sysconf("SC_CLK_TCK"),
+        started=stat.started,
         unit=_service_name(pid),
         variable=etcdctl_endpoints,
-        is_interactive=stat[_TERMINAL] != "0",
+        is_interactive=stat.terminal != 0,
         has_connected=has_connected,
     )
 
@@ -74,8 +69,3 @@ def _service_name(pid: int) -> str:
     """Returns the systemd service in whose cgroup a process runs; empty if there is none."""
     match = re.search(r"(?m)([^/]+[.]service)$", proc_text(pid, "cgroup"))
     return match[1] if match else ""
-
-
-def _stat_fields(pid: int) -> list[str]:
-    """Returns the fields of /proc/PID/stat that follow the command name."""
-    return proc_text(pid, "stat").rpartition(")")[2].split()

@@ -18,13 +18,12 @@ from ..._core.tls.trust import is_trusted
 from ..._formats.pki.pem import certificate_texts
 from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificates
 from ..host.file_facts import is_usable_key_pair, to_signed
+from ..host.proc import state_and_age
 from .host_files import read_text
 
 Pair = t.Tuple[str, str]
 # The prefix of etcd's TLS flags for each CA.
 _PREFIXES = {"ca": "", "peer-ca": "peer-"}
-# The index after the command name of field 22 in /proc/PID/stat: the start, in clock ticks since the boot.
-_START_TICKS = 19
 
 
 def client_files(instance: Instance, preferred_dir: str) -> dict[str, str]:
@@ -157,11 +156,9 @@ def has_stale_ca(instance: Instance) -> bool:
     # A renewal leaves a copy of the old file, whose modification time is that of the renewal.
     copy_paths = [os.path.realpath(path) + BEFORE_RENEWAL for path in bundles if path]
     copies = [path for path in copy_paths if os.path.exists(path)]
-    # The command name, which ends with a parenthesis, may contain spaces.
-    fields = read_text(f"/proc/{instance.pid}/stat").rpartition(")")[2].split()
-    if not (copies and fields):
+    state, process_age = state_and_age(instance.pid)
+    if not (copies and state):
         return False
-    process_age = time.clock_gettime(time.CLOCK_BOOTTIME) - int(fields[_START_TICKS]) / os.sysconf("SC_CLK_TCK")
     return time.time() - process_age < max(map(os.path.getmtime, copies))
 
 

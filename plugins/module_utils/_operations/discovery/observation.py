@@ -16,12 +16,12 @@ from ..._core.discovery.origins import DISTRIBUTIONS
 from ..._core.discovery.pods import may_run_etcd
 from ..._core.discovery.units import Unit
 from ..data.data_dir import is_in_use
-from ..host.proc import control_group
+from ..host.proc import control_group, has_exited, state_and_age
 from ..host.programs import Runner
-from ..host.restart_loop import SETTLED_SECONDS, find_running_service, state_and_age
+from ..host.restart_loop import SETTLED_SECONDS, find_running_service
 from .configuration import etcd_units, find_manifests
 from .host_files import read_text
-from .processes import all_processes, etcd_processes, has_exited, with_container
+from .processes import all_processes, etcd_processes, with_container
 
 
 def observe_host(run: Runner, files: Files, service: str) -> Host:

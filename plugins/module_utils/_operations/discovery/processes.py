@@ -15,7 +15,16 @@ from ..._core.discovery.containers import ENGINES, Container, is_engine
 from ..._core.discovery.evidence import HostProcess, Process
 from ..._core.discovery.launch import is_server
 from ..host.etcd_process import launch_of, open_data_dir
-from ..host.proc import command_line, control_group, former_path, link_target, pids_matching, proc_text, read_proc
+from ..host.proc import (
+    all_pids,
+    command_line,
+    control_group,
+    former_path,
+    link_target,
+    pids_matching,
+    read_proc,
+    read_status,
+)
 from ..host.programs import Runner
 from ..host.throwaway import UNREACHABLE_URL
 
@@ -25,7 +34,7 @@ _ENGINE_SECONDS = "10"
 def all_processes() -> list[HostProcess]:
     """Returns the host's processes, except kernel threads and those that exit meanwhile."""
     processes = []
-    for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
+    for pid in all_pids():
         with contextlib.suppress(OSError):
             command = tuple(command_line(pid))
             if command:
@@ -48,14 +57,6 @@ def etcd_processes(processes: t.Iterable[HostProcess]) -> list[Process]:
             servers.append(Process(process.pid, group=process.group, problem=problem))
     # This proxy marks the collection's own temporary etcd processes.
     return [server for server in servers if server.launch.environment.get("HTTP_PROXY") != UNREACHABLE_URL]
-
-
-def has_exited(pid: int) -> bool:
-    """Returns whether a process is gone or a zombie. Raises OSError."""
-    try:
-        return not command_line(pid)
-    except (FileNotFoundError, ProcessLookupError):
-        return True
 
 
 def with_container(process: Process, programs: t.Iterable[str], run: Runner) -> Process:
@@ -113,7 +114,7 @@ def _read_etcd_process(process: HostProcess) -> Process:
         data_dir = launch.host_path(data_dir)
     return Process(
         pid,
-        uid=int(re.findall(r"(?m)^Uid:\s*(\d+)", proc_text(pid, "status"))[0]),
+        uid=int(read_status(pid)["Uid"][0]),
         group=process.group,
         binary=launch.host_path(former_path(pid, "exe")),
         launch=launch,

@@ -11,9 +11,11 @@ import re
 import stat
 import sys
 
+from ..._core.discovery.launch import is_within
 from ..._core.records.evidence import BinaryFault
 from ..._core.state import binary_faults as faults
 from ..._formats.executables import HEAD_BYTES, Executable, read_executable
+from ..host.mounts import read_mounts
 from ..host.service import Service
 
 # systemd's EXIT_EXEC (man systemd.exec).
@@ -84,13 +86,9 @@ def _own_machine() -> int:
 
 
 def _mount_point(path: str) -> str:
-    """Returns the innermost mount point above the file. `os.path.ismount` would miss a bind mount."""
+    """Returns the innermost mount point above the file."""
     real = os.path.realpath(path)
-    with open("/proc/self/mounts", encoding="utf-8", errors="replace") as table:
-        # The second column is the mount point, with octal escapes such as \040 for a space.
-        mounts = [re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), line.split()[1]) for line in table]
-    above = (mount for mount in mounts if f"{real}/".startswith(f"{mount}/"))
-    return max(above, key=len, default="/")
+    return max((mount.point for mount in read_mounts() if is_within(real, mount.point)), key=len, default="/")
 
 
 def _may_execute(file_stat: os.stat_result, service: Service) -> bool:

@@ -19,8 +19,8 @@ from ..data.data_dir import has_wal, is_in_use, wal_directory
 from ..data.database_file import read_database
 from ..data.offline import read_data_directory, to_members
 from ..data.raft_files import read_span
+from ..host.proc import state_and_age
 from ..host.programs import Runner
-from ..host.restart_loop import state_and_age
 from ..host.service import Service, find_service
 from . import binary, files, latest_run, logs, ports, process
 

@@ -12,8 +12,7 @@ import time
 
 from ..._core.records.evidence import OpenFiles
 from ..discovery.host_files import read_text
-from ..host.proc import read_proc
-from ..host.restart_loop import state_and_age
+from ..host.proc import read_proc, state_and_age
 
 
 def boot_time() -> float:

@@ -14,6 +14,7 @@ import typing as t
 from ..._core.state.write_errors import READ_ONLY
 from ..data.data_dir import is_in_use, is_locked, wal_directory
 from .atomic import remove
+from .mounts import read_mounts
 from .trial_write import write_error
 
 if t.TYPE_CHECKING:
@@ -135,10 +136,10 @@ def _test_directory(path: str) -> str:
 
 def _is_ext(path: str) -> bool:
     """Returns whether the path is on an ext2, ext3 or ext4 file system."""
-    with contextlib.suppress(OSError), open("/proc/self/mountinfo", "rb") as mounts:
+    with contextlib.suppress(OSError):
         device = os.stat(path).st_dev
-        device_number = f"{os.major(device)}:{os.minor(device)}".encode()
-        return any(line.split()[2] == device_number and b" - ext" in line for line in mounts)
+        device_number = f"{os.major(device)}:{os.minor(device)}"
+        return any(mount.device == device_number and mount.file_system.startswith("ext") for mount in read_mounts())
     return False
 
 

@@ -6,14 +6,14 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import re
 
 from ..._core.config.sources import Settings
 from ..._core.discovery.evidence import service_of
 from ..._core.discovery.launch import Launch, is_server, settings_without_file
 from ..._core.discovery.mounts import host_directories
-from .proc import command_line, control_group, environment, former_path, open_files, pids_matching, proc_text
+from .mounts import read_mounts
+from .proc import command_line, control_group, environment, former_path, open_files, pids_matching
 
 _DATABASE = re.compile(r"(.*)/member/snap/db( [(]deleted[)])?")
 
@@ -27,7 +27,7 @@ def launch_of(pid: int) -> Launch:
     arguments = tuple(command_line(pid)[1:])
     directory = former_path(pid, "cwd")
     try:
-        mounts = host_directories(proc_text(pid, "mountinfo"), proc_text(os.getpid(), "mountinfo"))
+        mounts = host_directories(read_mounts(pid), read_mounts())
     except OSError:
         # The kernel reports an exit with various errors here. This raises the usual one.
         former_path(pid, "cwd")

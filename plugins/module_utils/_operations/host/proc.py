@@ -1,12 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads the binary, arguments, environment and open files of a process from /proc."""
+"""Reads the state, binary, arguments, environment and open files of a process from /proc."""
 
 from __future__ import annotations
 
 import contextlib
-import functools
 import os
 import re
 import time
@@ -20,10 +19,52 @@ _EXEC_SECONDS = 2.0
 _POLL_SECONDS = 0.01
 
 
+class ProcessStat(t.NamedTuple):
+    """Fields of /proc/PID/stat (proc_pid_stat(5)). `start_ticks` is the start time in clock ticks since the boot."""
+
+    state: str
+    parent: int
+    terminal: int
+    start_ticks: int
+
+    @property
+    def started(self) -> float:
+        """The start time in seconds since the boot."""
+        return self.start_ticks / os.sysconf("SC_CLK_TCK")
+
+
+def read_stat(pid: int, proc: str = "/proc") -> ProcessStat:
+    """Reads the state of a process. `proc` is the mount point of procfs. Raises OSError."""
+    # The fields follow the command name, which is in parentheses and may contain any byte.
+    fields = _read_bytes(f"{proc}/{pid}/stat").rpartition(b")")[2].split()
+    if not fields:
+        raise ProcessLookupError(f"process {pid} has exited")
+    return ProcessStat(fields[0].decode(), parent=int(fields[1]), terminal=int(fields[4]), start_ticks=int(fields[19]))
+
+
+def state_and_age(pid: int) -> tuple[str, float]:
+    """Returns a process's state letter and its age in seconds. The state is empty if there is no such process."""
+    try:
+        stat = read_stat(pid)
+    except OSError:
+        return "", 0.0
+    return stat.state, max(time.clock_gettime(time.CLOCK_BOOTTIME) - stat.started, 0.0)
+
+
+def read_status(pid: int) -> dict[str, list[str]]:
+    """Returns the words of each line in /proc/PID/status, by its label. Raises OSError."""
+    lines = (line.partition(":") for line in proc_text(pid, "status").split("\n"))
+    return {label: value.split() for label, _colon, value in lines}
+
+
+def all_pids() -> list[int]:
+    return sorted(map(int, filter(str.isdecimal, os.listdir("/proc"))))
+
+
 def replaced_binary(pid: int) -> str:
     """Returns the path of a process's binary if the file there is now missing or different; otherwise empty."""
     try:
-        link = read_proc(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
+        link = link_target(pid, "exe")
         if not link.endswith(_REPLACED):
             return ""
         path = link[: -len(_REPLACED)]
@@ -37,9 +78,9 @@ def replaced_binary(pid: int) -> str:
 
 def is_executed(path: str) -> bool:
     """Returns whether a process runs the file that is at this path now."""
-    for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
+    for pid in all_pids():
         with contextlib.suppress(OSError):
-            if read_proc(pid, functools.partial(os.readlink, f"/proc/{pid}/exe")) == path:
+            if link_target(pid, "exe") == path:
                 return True
     return False
 
@@ -68,7 +109,7 @@ def proc_text(pid: int, name: str) -> str:
 def pids_matching(accepts: t.Callable[[t.Sequence[str]], bool]) -> list[int]:
     """Returns the PIDs of the processes for whose command line `accepts` returns true."""
     pids = []
-    for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
+    for pid in all_pids():
         with contextlib.suppress(OSError):
             command = command_line(pid)
             if command and accepts(command):
@@ -123,7 +164,7 @@ def read_proc(pid: int, read: t.Callable[[], Value]) -> Value:
             with _as_process_owner(pid):
                 return read()
     except (PermissionError, ProcessLookupError) as error:
-        if _has_exited(pid):
+        if has_exited(pid):
             raise FileNotFoundError(f"process {pid} has exited") from error
         raise
 
@@ -141,8 +182,8 @@ def _wait_for_exec(pid: int) -> None:
         time.sleep(_POLL_SECONDS)
 
 
-def _has_exited(pid: int) -> bool:
-    """Returns whether a process has exited or is exiting."""
+def has_exited(pid: int) -> bool:
+    """Returns whether a process is gone, exiting or a zombie. Raises OSError."""
     try:
         # An exiting process stays in /proc for a moment, with an empty command line.
         return not _read_bytes(f"/proc/{pid}/cmdline")

@@ -9,11 +9,10 @@ In a restart loop, a unit has a main process for a part of each cycle, even if i
 from __future__ import annotations
 
 import dataclasses
-import os
 import time
 import typing as t
 
-from .proc import proc_text
+from .proc import state_and_age
 from .programs import Runner
 from .service import Service, find_service
 
@@ -24,9 +23,6 @@ _FIRST_ATTEMPT_SECONDS = 1.0
 _OBSERVED_ATTEMPTS = 2
 _POLL_SECONDS = 0.05
 _ZOMBIE = "Z"
-# Field indexes in /proc/PID/stat, counted after the command name (proc_pid_stat(5)).
-_STATE = 0
-_START_TICKS = 19
 
 
 def find_running_service(run: Runner, name: str) -> Service:
@@ -71,15 +67,3 @@ def survives(pid: int, seconds: float) -> bool:
             return True
         time.sleep(_POLL_SECONDS)
     return False
-
-
-def state_and_age(pid: int) -> tuple[str, float]:
-    """Returns a process's state letter and its age in seconds. The state is empty if there is no such process."""
-    try:
-        fields = proc_text(pid, "stat").rpartition(")")[2].split()
-    except OSError:
-        fields = []
-    if not fields:
-        return "", 0.0
-    age = time.clock_gettime(time.CLOCK_BOOTTIME) - int(fields[_START_TICKS]) / os.sysconf("SC_CLK_TCK")
-    return fields[_STATE], max(age, 0.0)

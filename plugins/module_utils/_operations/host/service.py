@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
+from .proc import read_status
 from .programs import Runner
 
 # systemctl fetches all properties anyway, so those that only one caller reads cost nothing.
@@ -70,8 +71,7 @@ def can_sandbox() -> bool:
     It cannot in an unprivileged container.
     """
     try:
-        with open("/proc/1/status", encoding="ascii") as status:
-            effective = next((line for line in status if line.startswith("CapEff:")), "CapEff: 0")
+        (effective,) = read_status(1).get("CapEff", ["0"])
     except OSError:
         return False
-    return bool(int(effective.split()[1], 16) & _SYS_ADMIN)
+    return bool(int(effective, 16) & _SYS_ADMIN)

@@ -14,10 +14,8 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._core.deploy.run_lease import Holder
+from ..host.proc import read_stat
 
-# Field indexes in /proc/<pid>/stat, counted after the command name (proc_pid_stat(5)).
-_STATE = 0
-_START = 19
 _DEAD_STATES = ("Z", "X", "x")
 
 
@@ -42,8 +40,10 @@ class Processes:
 
     def start_time(self, process: int) -> str:
         """Returns the start time of a process in clock ticks since boot; empty if it is unknown."""
-        fields = self._stat_fields(process)
-        return fields[_START] if fields else ""
+        try:
+            return str(read_stat(process, self.proc).start_ticks)
+        except OSError:
+            return ""
 
     def is_dead(self, process: int, start: str) -> bool:
         """Returns whether the process with this PID and start time has exited, even if the PID was reused since."""
@@ -53,16 +53,11 @@ class Processes:
             return True
         except PermissionError:
             pass
-        fields = self._stat_fields(process)
-        return bool(fields) and (fields[_STATE] in _DEAD_STATES or fields[_START] != start)
-
-    def _stat_fields(self, process: int) -> list[str]:
-        """Returns the fields of /proc/PID/stat that follow the command name; empty if the file cannot be read."""
         try:
-            with open(f"{self.proc}/{process}/stat", encoding="utf-8", errors="replace") as file:
-                return file.read().rpartition(")")[2].split()
+            stat = read_stat(process, self.proc)
         except OSError:
-            return []
+            return False
+        return stat.state in _DEAD_STATES or str(stat.start_ticks) != start
 
 
 def current_run(process: int, playbook: str, play: str, unique: str, processes: Processes | None = None) -> Holder:

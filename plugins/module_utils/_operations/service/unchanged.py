@@ -21,7 +21,7 @@ from ..._core.service.listen_addresses import listen_addresses
 from ..._core.service.preflight import TLS_FILES, PreflightFailed, check_quota
 from ..._formats.pki.x509 import read_certificates
 from ..host.file_facts import read_bytes
-from ..host.proc import command_line, environment, read_proc
+from ..host.proc import command_line, environment, link_target, read_status
 from ..host.programs import search_path
 from ..host.service import Service
 from ..host.service_environment import PREFIXES, read_environment_file, settings_needing_restart
@@ -110,7 +110,7 @@ class _Proof:
         pid = self._service.pid
         (path,) = command_line(pid)
         _require(self._service.property_value("ExecStart").startswith(f"{{ path={path} ; argv[]={path} ;"))
-        running = read_proc(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
+        running = link_target(pid, "exe")
         for program in (path, shutil.which(self._trial.program, path=search_path()) or ""):
             _require(self._check_file(program, by_service=True) == running)
 
@@ -216,8 +216,7 @@ def _start_time(service: Service) -> float:
 
 def _verified_account(service: Service, trial: TrialInput) -> tuple[int, set[int]]:
     """Returns the UID and GIDs of the etcd process, and requires that the unit and a trial would get the same now."""
-    lines = read_bytes(f"/proc/{service.pid}/status").decode("utf-8", "replace").splitlines()
-    status = {name: value.split() for name, _colon, value in (line.partition(":") for line in lines)}
+    status = read_status(service.pid)
     uid = int(status["Uid"][0])
     gid = int(status["Gid"][0])
     groups = {gid, *map(int, status["Groups"])}

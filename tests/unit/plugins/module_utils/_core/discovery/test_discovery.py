@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.launch
     server_command,
     settings_without_file,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.mounts import host_directories
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.mounts import Mount, host_directories
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.origins import DISTRIBUTIONS, key_paths
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.units import (
     Unit,
@@ -129,13 +129,12 @@ def test_a_unit_that_sets_a_flag_and_its_variable_would_not_start(variable, woul
 
 
 def test_container_paths_are_resolved_through_the_mount_tables():
-    host = "1 0 8:1 / / rw\n2 1 8:2 / /my\\040disk rw\n3 1 8:1 /etc/pki /a rw\n"
-    container = "4 0 0:9 / / rw\n5 4 8:2 /etcd /var/lib/etcd rw\n6 4 8:1 /etc/pki /etc/pki ro\n"
+    host = [Mount("8:1", "/", "/"), Mount("8:2", "/", "/my disk"), Mount("8:1", "/etc/pki", "/a")]
+    container = [Mount("0:9", "/", "/"), Mount("8:2", "/etcd", "/var/lib/etcd"), Mount("8:1", "/etc/pki", "/etc/pki")]
     launch = Launch(mounts=host_directories(container, host))
     assert launch.host_path("/var/lib/etcd/../etcd/member") == "/my disk/etcd/member"
     assert launch.host_path("/etc/pki/ca.crt") == "/etc/pki/ca.crt"
     assert launch.host_path("/var/lib/etcd-events") == "/var/lib/etcd-events"
-    assert host_directories("5 4 8:2 /etcd//deleted /data rw\n", host) == {"/data": "/my disk/etcd"}
 
 
 def test_a_stopped_unit_gives_the_settings_of_its_next_start():

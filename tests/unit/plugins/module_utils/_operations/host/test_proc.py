@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.etcd_process import running_settings
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.proc import read_proc
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.proc import read_proc, read_stat
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service_environment import (
     marker_variables,
 )
@@ -51,3 +51,11 @@ def test_process_that_systemd_is_starting_is_read_after_it_executes_its_program(
                 assert read_proc(starting.pid, read) == "sleep\n"
         finally:
             starting.kill()
+
+
+@pytest.mark.parametrize("name", [b"etcd", b"a b", b"a) Z 1 (b", b"\xff\n)"])
+def test_stat_is_read_whatever_the_command_name(tmp_path, name):
+    fields = b"S 7 42 42 34816 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 4711 0 0\n"
+    (tmp_path / "42").mkdir()
+    (tmp_path / "42" / "stat").write_bytes(b"42 (%b) %b" % (name, fields))
+    assert read_stat(42, str(tmp_path))._asdict() == {"state": "S", "parent": 7, "terminal": 34816, "start_ticks": 4711}
