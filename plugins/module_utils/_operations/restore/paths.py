@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import os
-import re
 import typing as t
 
 from ..._core.refusals import terms
@@ -14,6 +13,7 @@ from ..._core.refusals.advice import Text, advise
 from ..._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ..cluster.exceptions import Refused
 from ..data.data_dir import STAGED_SUFFIX, has_wal, real_directories
+from ..host.mounts import read_mounts
 
 _DATA_DIR = terms.option("data_dir")
 _WAL_DIR = terms.option("wal_dir")
@@ -132,8 +132,4 @@ def _contains(directory: str, path: str) -> bool:
 
 
 def _mount_points() -> list[str]:
-    """Returns all mount points, including bind mounts, which os.path.ismount misses."""
-    with open("/proc/self/mounts", "rb") as mounts:
-        paths = [line.split(b" ")[1] for line in mounts]
-    # The kernel writes characters such as a space as octal escapes.
-    return [os.fsdecode(re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), path)) for path in paths]
+    return [mount.point for mount in read_mounts()]
