@@ -13,7 +13,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..state.versions import Version, parse
+from ..state.versions import Version, minor_of, parse
 
 FIRST_MINOR = (3, 4)
 LAST_MINOR = (3, 7)
@@ -218,17 +218,12 @@ class Flag:
         return f"{minor[0]}.{minor[1]}.{self.since.get(minor, 0)}"
 
 
-def _parse_minor(text: str) -> tuple[int, int] | None:
-    version = parse(text)
-    return version[:2] if version else None
-
-
 def _flags_in_table() -> t.Iterator[Flag]:
     """Yields each etcd flag in `_TABLE`, with the versions that support it."""
     for since, last, names in _TABLE:
         first_patch_by_minor = {version[:2]: version[2] for version in map(parse, since.split()) if version}
         for name in names.split():
-            yield Flag(name, first_patch_by_minor, _parse_minor(last))
+            yield Flag(name, first_patch_by_minor, minor_of(last))
 
 
 FLAGS: t.Mapping[str, Flag] = {flag.name: flag for flag in sorted(_flags_in_table(), key=lambda flag: flag.name)}

@@ -10,22 +10,19 @@ import typing as t
 from ..._client.errors import EtcdError
 from ..._core.config.client_config import CA_FILE, CERTIFICATE_FILE, KEY_FILE
 from ..._core.tls.trust import Chain, is_trusted
-from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificates
-from ..host.file_facts import CertificateSpec, read_text_if_exists, to_signed, why_certificate_is_due
+from ..host.file_facts import (
+    CertificateSpec,
+    parse_certificates,
+    read_text_if_exists,
+    to_signed,
+    why_certificate_is_due,
+)
 from ..tls.served_certificate import CertificateCheck, verify_certificates
-
-
-def _parse_certificates(text: str | None) -> t.Sequence[Certificate]:
-    """Returns the certificates in PEM text; empty if the text is missing or invalid."""
-    try:
-        return read_certificates((text or "").encode("utf-8"))
-    except InvalidCertificate:
-        return ()
 
 
 def _parse_chain(text: str | None) -> Chain:
     """Returns the identity and issuer of each certificate in PEM text; empty if the text is missing or invalid."""
-    return tuple(map(to_signed, _parse_certificates(text)))
+    return tuple(map(to_signed, parse_certificates(text)))
 
 
 class Renewal(t.NamedTuple):
@@ -48,7 +45,7 @@ def renewal_of(directory: str, signing_ca: str, common_name: str | None, within_
     reason = why_certificate_is_due(path, spec, now)
     if reason:
         return Renewal(reason)
-    installed = _parse_certificates(read_text_if_exists(path))[0]
+    installed = parse_certificates(read_text_if_exists(path))[0]
     if common_name is not None and common_name != installed.common_name:
         return Renewal("its common name has changed")
     reason = why_certificate_is_due(path, CertificateSpec(renew_before_days=within_days), now)

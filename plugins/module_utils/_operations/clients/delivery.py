@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import os
-import pwd
 import stat
 import time
 import typing as t
@@ -19,6 +18,7 @@ from ..host.atomic import remove
 from ..host.file_facts import read_text_if_exists
 from ..host.host_files import Access, Difference, Directory, File, ensure_files
 from ..host.programs import Runner
+from ..host.system_facts import find_user
 from ..host.user_command import run_user_command
 from ..service.dependencies import without_starting_etcd
 from ..service.static_pod import StaticPod
@@ -188,7 +188,7 @@ def _desired_files(client: Client) -> list[File]:
 def _primary_group(owner: str) -> str:
     """Returns the GID of a user, or the same number for a UID without an account. Raises EtcdError."""
     try:
-        user = pwd.getpwuid(int(owner)) if owner.isdigit() else pwd.getpwnam(owner)
+        user = find_user(owner)
         return str(user.pw_gid)
     except KeyError:
         if owner.isdigit():

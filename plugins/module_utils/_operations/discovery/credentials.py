@@ -16,8 +16,8 @@ from ..._core.tls.certificate_problems import ANY_USAGE, CLIENT_AUTH
 from ..._core.tls.renewal import SECONDS_PER_DAY
 from ..._core.tls.trust import is_trusted
 from ..._formats.pki.pem import certificate_texts
-from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificates
-from ..host.file_facts import is_usable_key_pair, to_signed
+from ..._formats.pki.x509 import Certificate
+from ..host.file_facts import is_usable_key_pair, parse_certificates, to_signed
 from ..host.proc import state_and_age
 from .host_files import read_text
 
@@ -145,7 +145,7 @@ def _signer_name(certificate: Certificate, bundles: t.Mapping[str, str]) -> str:
 def _pem_block_of(certificate: Certificate, path: str) -> str:
     """Returns only this certificate's PEM block from a file, which may also contain a key; empty if it is absent."""
     for text, _ending in certificate_texts(read_text(path)):
-        if certificate in _parse_certificates(text):
+        if certificate in parse_certificates(text):
             return text
     return ""
 
@@ -230,11 +230,4 @@ def _is_signed(certificate_file: str, ca_file: str, first_only: bool = False) ->
 
 def _certificates_in(path: str) -> t.Sequence[Certificate]:
     """Returns the certificates in a file; empty if it is missing, unreadable or invalid."""
-    return _parse_certificates(read_text(path))
-
-
-def _parse_certificates(text: str) -> t.Sequence[Certificate]:
-    try:
-        return read_certificates(text.encode())
-    except InvalidCertificate:
-        return ()
+    return parse_certificates(read_text(path))

@@ -8,7 +8,6 @@ from __future__ import annotations
 import contextlib
 import grp
 import os
-import pwd
 import re
 import typing as t
 
@@ -26,6 +25,7 @@ from ..data.data_dir import has_stored_keys, inspect_data_dir
 from ..data.database_file import read_database
 from ..host.local_address import is_local
 from ..host.programs import Runner, binary_version
+from ..host.system_facts import find_user
 from ..service.static_pod import kubelet_runs
 from .configuration import find_manifests
 from .credentials import client_files, describe_ca, expired_files, has_stale_ca
@@ -172,7 +172,7 @@ def _account(instance: Instance, unit: Unit) -> Data:
     if instance.unit and instance.uid and not instance.image:
         user = str(instance.uid)
     with contextlib.suppress(KeyError):
-        account = pwd.getpwuid(int(user)) if user.isdecimal() else pwd.getpwnam(user)
+        account = find_user(user)
         user = account.pw_name
         group = group or str(account.pw_gid)
         if group.isdecimal():

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import os
-import pwd
 import re
 import stat
 import sys
@@ -17,6 +16,7 @@ from ..._core.state import binary_faults as faults
 from ..._formats.executables import HEAD_BYTES, Executable, read_executable
 from ..host.mounts import read_mounts
 from ..host.service import Service
+from ..host.system_facts import find_user
 
 # systemd's EXIT_EXEC (man systemd.exec).
 _EXEC_FAILED = "203"
@@ -95,7 +95,7 @@ def _may_execute(file_stat: os.stat_result, service: Service) -> bool:
     """Returns whether a file's mode lets the unit's user execute it. For root or an unknown user, any x bit does."""
     user = service.property_value("User") or "0"
     try:
-        account = pwd.getpwuid(int(user)) if user.isdecimal() else pwd.getpwnam(user)
+        account = find_user(user)
     except KeyError:
         account = None
     if account is None or account.pw_uid == 0:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import typing as t
 from dataclasses import dataclass
 
 from ..._client.net.tls_loading import load_identity
@@ -55,6 +56,14 @@ def read_text_if_exists(path: str) -> str | None:
         return None
 
 
+def parse_certificates(text: str | None) -> t.Sequence[Certificate]:
+    """Returns the certificates in PEM text; empty if the text is missing or invalid."""
+    try:
+        return read_certificates((text or "").encode())
+    except InvalidCertificate:
+        return ()
+
+
 def to_signed(certificate: Certificate) -> CertificateIdentity:
     """Returns the fields of a certificate that identify it and its issuer, for the checks of trust."""
     return CertificateIdentity(
@@ -89,11 +98,7 @@ def expiring_in_file(name: str, path: str, within_days: float, now: float) -> li
     `name` labels the results with the host or member that has the file.
     """
     file_name = path.rpartition("/")[2]
-    try:
-        text = read_text_if_exists(path) or ""
-        certificates = [to_issued(certificate) for certificate in read_certificates(text.encode("utf-8"))]
-    except InvalidCertificate:
-        return []
+    certificates = map(to_issued, parse_certificates(read_text_if_exists(path)))
     return [
         ExpiringCertificate(name, file_name, days_left(certificate, now), certificate.is_ca, certificate.common_name)
         for certificate in certificates
@@ -104,8 +109,7 @@ def expiring_in_file(name: str, path: str, within_days: float, now: float) -> li
 def is_usable_key_pair(path: str, key: str, now: float) -> bool:
     """Returns whether the certificate is unexpired at `now` and etcd can load it with its key."""
     try:
-        with open(path, "rb") as file:
-            certificate = read_certificate(file.read())
+        certificate = read_certificate(read_bytes(path))
     except (OSError, InvalidCertificate):
         return False
     return certificate.not_after > now and not key_pair_problem(path, key)
@@ -116,8 +120,7 @@ def why_certificate_is_due(path: str, wanted: CertificateSpec, now: float) -> st
     if wanted.given:
         return reason_to_replace(read_text_if_exists(path) == wanted.given, checksum(wanted.key) == wanted.given_key)
     try:
-        with open(path, "rb") as file:
-            certificate = read_certificate(file.read())
+        certificate = read_certificate(read_bytes(path))
     except FileNotFoundError:
         return "it does not exist"
     except InvalidCertificate as problem:

@@ -38,6 +38,16 @@ def describe_system(paths: t.Sequence[str] = ("/etc/os-release", "/usr/lib/os-re
     }
 
 
+def find_user(name_or_id: str) -> pwd.struct_passwd:
+    """Returns the account with this name or decimal UID. Raises KeyError."""
+    return pwd.getpwuid(int(name_or_id)) if name_or_id.isdecimal() else pwd.getpwnam(name_or_id)
+
+
+def group_id(name_or_id: str) -> int:
+    """Returns the GID of a group name, or a decimal GID as a number. Raises KeyError."""
+    return int(name_or_id) if name_or_id.isdecimal() else grp.getgrnam(name_or_id).gr_gid
+
+
 def has_user(name: str) -> bool:
     try:
         pwd.getpwnam(name)

@@ -6,9 +6,7 @@
 from __future__ import annotations
 
 import contextlib
-import grp
 import os
-import pwd
 import re
 import shutil
 import socket
@@ -23,6 +21,7 @@ from ..._core.service.preflight import TLS_FILES, PreflightFailed, correction_st
 from ..._core.service.trial_settings import TrialSettings, settings_outside_unit
 from ..._core.service.unit_check import service_values
 from ..host.scratch import NoSpace, scratch_directory
+from ..host.system_facts import find_user, group_id
 from ..host.throwaway import Account, NotReady, NotStarted, Throwaway, log_path, run_throwaway
 from .trial_probes import probe, suspect_tls_files
 
@@ -226,8 +225,8 @@ def _service_account(candidate: Candidate) -> Account | None:
         return None
     name = candidate.user or str(os.geteuid())
     try:
-        user = pwd.getpwuid(int(name)) if name.isdecimal() else pwd.getpwnam(name)
-        gid = _gid(candidate.group) if candidate.group else user.pw_gid
+        user = find_user(name)
+        gid = group_id(candidate.group) if candidate.group else user.pw_gid
     except KeyError as error:
         raise PreflightFailed(f"the service user or group does not exist: {error.args[0]}", _ACCOUNT_STEP) from error
     if (user.pw_uid, gid) == (os.geteuid(), os.getegid()):
@@ -238,9 +237,5 @@ def _service_account(candidate: Candidate) -> Account | None:
     for group in service_values(candidate.unit, "SupplementaryGroups"):
         # The name may contain a specifier, or be one that the candidate unit removes.
         with contextlib.suppress(KeyError):
-            groups.append(_gid(group))
+            groups.append(group_id(group))
     return Account(user.pw_uid, gid, tuple(groups))
-
-
-def _gid(group: str) -> int:
-    return int(group) if group.isdecimal() else grp.getgrnam(group).gr_gid

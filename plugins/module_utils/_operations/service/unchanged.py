@@ -5,9 +5,7 @@
 
 from __future__ import annotations
 
-import grp
 import os
-import pwd
 import re
 import shlex
 import shutil
@@ -25,6 +23,7 @@ from ..host.proc import command_line, environment, link_target, read_status
 from ..host.programs import search_path
 from ..host.service import Service
 from ..host.service_environment import PREFIXES, read_environment_file, settings_needing_restart
+from ..host.system_facts import find_user, group_id
 
 _MAX_LINKS = 40
 
@@ -222,14 +221,10 @@ def _verified_account(service: Service, trial: TrialInput) -> tuple[int, set[int
     groups = {gid, *map(int, status["Groups"])}
     unit_user = service.property_value("User") or "0"
     unit_group = service.property_value("Group")
-    supplementary_gids = set(map(_gid, service.property_value("SupplementaryGroups").split()))
+    supplementary_gids = set(map(group_id, service.property_value("SupplementaryGroups").split()))
     for name, group in ((unit_user, unit_group), (trial.user or unit_user, trial.group or unit_group)):
-        user = pwd.getpwuid(int(name)) if name.isdecimal() else pwd.getpwnam(name)
-        configured_gid = _gid(group) if group else user.pw_gid
+        user = find_user(name)
+        configured_gid = group_id(group) if group else user.pw_gid
         _require(user.pw_uid == uid and configured_gid == gid)
         _require(supplementary_gids.union(os.getgrouplist(user.pw_name, gid)) == groups)
     return uid, groups
-
-
-def _gid(group: str) -> int:
-    return int(group) if group.isdecimal() else grp.getgrnam(group).gr_gid

@@ -10,6 +10,7 @@ import os
 import stat
 import subprocess
 import typing as t
+from pathlib import Path
 
 from ..._core.tls.ca_directory import PLAIN, CaDirectory, CaKey, protection_of
 from ..._core.tls.ca_state import CA_PATHS
@@ -95,13 +96,10 @@ def _exposed_paths(path: str, keys: t.Iterable[CaKey]) -> tuple[str, ...]:
     return tuple(entry for entry in entries if os.stat(entry).st_mode & _OTHERS)
 
 
-def _ancestors(path: str) -> t.Iterator[str]:
-    """Yields the directory and all its parents, with symlinks resolved."""
-    current = os.path.realpath(path)
-    yield current
-    while os.path.dirname(current) != current:
-        current = os.path.dirname(current)
-        yield current
+def _ancestors(path: str) -> list[str]:
+    """Returns the directory and all its parents, with symlinks resolved."""
+    real = os.path.realpath(path)
+    return [real, *map(str, Path(real).parents)]
 
 
 def _installed_collection(path: str) -> str:
