@@ -15,10 +15,11 @@ import typing as t
 from pathlib import Path
 
 from ..module_utils._core.state.cluster_name import composed_name
+from ..module_utils._core.state.text import decode_text
 
 _SUFFIXES = ("", ".yml", ".yaml", ".json", ".ini", ".toml")
 _NAME = re.compile(r"""(?m)^[^#;\n]*\betcd_cluster_name"?\s*[:=]\s*["']?([^"',#}\n]+)""")
-_MAX_CHARACTERS = 2**20
+_MAX_BYTES = 2**20
 DEFAULT_NAME = "etcd"
 
 
@@ -44,8 +45,8 @@ def text_of(path: Path) -> str:
     """Returns the text of a file up to a size limit, or "" if it is not a readable file."""
     if not (os.path.isfile(path) and os.access(path, os.R_OK)):
         return ""
-    with path.open(encoding="utf-8", errors="ignore") as file:
-        return file.read(_MAX_CHARACTERS)
+    with path.open("rb") as file:
+        return decode_text(file.read(_MAX_BYTES)).replace("\r\n", "\n")
 
 
 def sibling_inventories(inventory: Inventory, base: Path) -> list[str]:

@@ -16,6 +16,7 @@ import urllib.parse
 
 from ansible.module_utils import urls
 
+from .._core.state.text import decode_text
 from .._operations.host.atomic import rename
 from .._operations.host.release_archive import checksum_of
 from .etcd_module import UnloggedModule
@@ -75,7 +76,7 @@ class Release:
         if "/" not in source:
             return pinned.lower()
         with _open_source(source) as file:
-            text = file.read(_MAX_CHECKSUM_FILE_BYTES).decode("utf-8-sig", "replace")
+            text = decode_text(file.read(_MAX_CHECKSUM_FILE_BYTES))
         for line in text.splitlines():
             words = line.split()
             # A line has a digest and a path, which `*` precedes in binary mode.

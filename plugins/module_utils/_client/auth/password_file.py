@@ -5,8 +5,11 @@
 
 from __future__ import annotations
 
+import re
+
 from ..._core.refusals import terms
 from ..._core.refusals.advice import Advice
+from ..._core.state.text import decode_text
 from ..errors import AUTH_FAILED, EtcdError
 
 
@@ -14,8 +17,8 @@ def root_login(path: str) -> dict[str, str]:
     """Returns `username` and `password` for root, whose password is the first line of a file. Raises EtcdError."""
     step = Advice("Correct root_password_file, or set username and password.", terms.LOG_IN)
     try:
-        with open(path, encoding="utf-8-sig") as file:
-            password = file.readline().rstrip("\n")
+        with open(path, "rb") as file:
+            password = re.split("[\r\n]", decode_text(file.read(), errors="strict"))[0]
     except (OSError, UnicodeError) as error:
         cause = getattr(error, "strerror", "it is not text")
         raise EtcdError(AUTH_FAILED, f"cannot read the root password from {path}: {cause}", next_step=step) from None

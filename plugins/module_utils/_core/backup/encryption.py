@@ -19,8 +19,6 @@ from ..state.peer_urls import addresses
 _PRIVATE_KEY = re.compile(
     r"AGE-SECRET-KEY-|AGE-PLUGIN-\S+-1\w|PRIVATE KEY ?---|PuTTY-User-Key-File|b3BlbnNzaC1rZXkt", re.IGNORECASE
 )
-# NUL, the BOM, and the bytes that were not UTF-8.
-_ENCODING_MARKS = re.compile(r"[\x00\ufeff\ufffd\udc80-\udcff]")
 _IDENTITY = re.compile(r"-----BEGIN .*?-----END [A-Z ]+-----|AGE-[\w.+-]+", re.DOTALL)
 _KEY_DATA = re.compile(r"(age1\w{12})?[A-Za-z0-9+/=]{32,}")
 _LONG_KEY = re.compile(r"(\S{68})\S+")
@@ -32,15 +30,12 @@ _CLASSIC_KEY = "age-keygen makes a classic key; from version 1.4, add -pq=false.
 
 def has_private_key(text: str) -> bool:
     """Returns whether the text has a private key, even in UTF-16 that was read as UTF-8, or in such text's `repr`."""
-    return bool(_PRIVATE_KEY.search(_ENCODING_MARKS.sub("", text).replace(r"\x00", "")))
+    return bool(_PRIVATE_KEY.search(text.replace("\0", "").replace(r"\x00", "")))
 
 
 def key_file_lines(text: str) -> list[str]:
-    """Returns the lines of a file that was read as UTF-8, without indentation.
-
-    Keys are ASCII, so dropping the marks of an encoding also reads UTF-16, and files that were joined from both.
-    """
-    return [line.strip() for line in re.split(r"\r\n?|\n", _ENCODING_MARKS.sub("", text))]
+    """Returns the lines of a key file, without indentation and the byte order marks of files that were joined."""
+    return [line.strip() for line in re.split(r"\r\n?|\n", text.replace("\ufeff", ""))]
 
 
 def split_identities(text: str) -> list[str]:

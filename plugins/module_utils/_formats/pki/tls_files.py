@@ -93,11 +93,11 @@ def _original_text(data: bytes, kind: str) -> str:
 
     Of a certificate file, or of a bundle that contains a private key, only the certificates are kept.
     """
-    # Hosts already have exactly this text, so a change here replaces their files and restarts their members.
+    # Not `decode_text`: hosts have exactly this text, so a change replaces their files and restarts their members.
     text = data.decode("utf-8", "ignore")
     if kind == CERTIFICATE:
         return "".join(block + ending for block, ending in pem.certificate_texts(text))
-    if kind == BUNDLE and f"{pem.PRIVATE_KEY}-" in text.replace("\0", ""):
+    if kind == BUNDLE and f"{pem.PRIVATE_KEY}-" in text:
         return "".join(f"{block}\n" for block, _ending in pem.certificate_texts(text))
     return text
 

@@ -24,6 +24,7 @@ def _read_regular_file(path: str, size: int = _MAX_BYTES) -> str | None:
     except (FileNotFoundError, NotADirectoryError, ValueError):
         return None
     with open(path, "rb") as file:
+        # Not `decode_text`: discovery must not find settings or CAs in UTF-16, which systemd and etcd cannot read.
         return file.read(size).decode("utf-8-sig", "replace")
 
 

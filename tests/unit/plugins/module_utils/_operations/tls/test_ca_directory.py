@@ -86,7 +86,7 @@ def test_unreadable_key_is_reported(ca_dir, monkeypatch):
     def text_of(path):
         raise PermissionError(13, "Permission denied", path)
 
-    monkeypatch.setattr(ca_directory, "read_text_if_exists", text_of)
+    monkeypatch.setattr(ca_directory, "read_bytes", text_of)
     found = observed(ca_dir).keys["ca"]
     assert (found.protection, found.problem.partition(". ")[0]) == ("unreadable", f"{ca_dir}/ca.key cannot be read")
 
