@@ -7,16 +7,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ..state.mounts import Mount
 from .launch import is_within, normal_path
-
-
-class Mount(t.NamedTuple):
-    """A mount: the directory `root` of the file system on `device` appears at `point`."""
-
-    device: str
-    root: str
-    point: str
-    file_system: str = ""
 
 
 def host_directories(container: t.Iterable[Mount], host: t.Sequence[Mount]) -> dict[str, str]:

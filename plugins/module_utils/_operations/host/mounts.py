@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 import re
 
-from ..._core.discovery.mounts import Mount
+from ..._core.state.mounts import Mount
 
 
 def read_mounts(pid: int | str = "self") -> list[Mount]:

@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.launch
     server_command,
     settings_without_file,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.mounts import Mount, host_directories
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.mounts import host_directories
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.origins import DISTRIBUTIONS, key_paths
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.units import (
     Unit,
@@ -30,6 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.units 
     parse_units,
     readable_variables,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.mounts import Mount
 
 from tests.unit.plugins.module_utils._core.discovery.files import FakeFiles
 

@@ -6,7 +6,7 @@
 import os
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.mounts import Mount
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.mounts import Mount
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.mounts import parse_mount, read_mounts
 
 
