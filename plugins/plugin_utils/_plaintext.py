@@ -24,7 +24,7 @@ from ansible import constants
 from ansible.errors import AnsibleError
 
 from ..module_utils._core.backup.snapshots import SECONDS_PER_DAY
-from ..module_utils._core.state.text import decode_text
+from ..module_utils._core.state.text import decode_keys
 from ..module_utils._operations.backup.encrypted import Identity
 from ..module_utils._operations.host.atomic import flush
 from ..module_utils._operations.lease.controller import Processes
@@ -104,7 +104,7 @@ def identity(path: str, action: t.Any) -> Identity:
         if not os.path.isfile(name):
             raise LookupError("does not exist")
         try:
-            return decode_text(file_content(action._loader, os.path.abspath(name)))
+            return decode_keys(file_content(action._loader, os.path.abspath(name)))
         except AnsibleError:
             raise LookupError("cannot be read, or needs another Vault password") from None
 

@@ -46,7 +46,7 @@ def text_of(path: Path) -> str:
     if not (os.path.isfile(path) and os.access(path, os.R_OK)):
         return ""
     with path.open("rb") as file:
-        return decode_text(file.read(_MAX_BYTES)).replace("\r\n", "\n")
+        return decode_text(file.read(_MAX_BYTES), "ignore").replace("\r\n", "\n")
 
 
 def sibling_inventories(inventory: Inventory, base: Path) -> list[str]:

@@ -9,7 +9,7 @@ import os
 import time
 import typing as t
 
-from .._core.state.text import decode_text
+from .._core.state.text import decode_keys
 from .._core.state.times import utc_text
 from .._core.tls.ca_directory import CaKey, protection_of
 from .._core.tls.renewal import SECONDS_PER_DAY
@@ -59,7 +59,7 @@ def _extend_if_due(module: AnsibleModule, path: str, now: float) -> Result:
     if is_due:
         not_after = min(int(now) + params["days"] * SECONDS_PER_DAY, _LAST_SECOND)
         key_path = os.path.splitext(path)[0] + ".key"
-        key_text = params["key_content"] or decode_text(read_bytes(key_path))
+        key_text = params["key_content"] or decode_keys(read_bytes(key_path))
         key = CaKey(key_path, protection_of(key_text))
         new_certificate = extend_ca_certificate(
             path, old_certificate, key, key_text, params["passphrase"] or "", not_after

@@ -8,7 +8,7 @@ from __future__ import annotations
 import time
 import typing as t
 
-from .._core.state.text import decode_text
+from .._core.state.text import decode_keys
 from .._core.tls.ca_directory import CaKey, protection_of
 from .._formats.pki.x509 import InvalidCertificate
 from .._operations.host.file_facts import read_bytes
@@ -48,7 +48,7 @@ def main() -> None:
 
 def _sign_certificates(params: t.Mapping[str, t.Any]) -> t.Iterator[dict[str, str]]:
     """Yields the renewed text of each certificate in the option `sign`, or the problem that prevents its renewal."""
-    key_text = params["ca_key_content"] or decode_text(read_bytes(params["ca_key"]))
+    key_text = params["ca_key_content"] or decode_keys(read_bytes(params["ca_key"]))
     ca_key = CaKey(params["ca_key"], protection_of(key_text))
     signing_key = None
     for certificate in params["sign"]:

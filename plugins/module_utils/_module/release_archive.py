@@ -76,7 +76,7 @@ class Release:
         if "/" not in source:
             return pinned.lower()
         with _open_source(source) as file:
-            text = decode_text(file.read(_MAX_CHECKSUM_FILE_BYTES))
+            text = decode_text(file.read(_MAX_CHECKSUM_FILE_BYTES), "replace")
         for line in text.splitlines():
             words = line.split()
             # A line has a digest and a path, which `*` precedes in binary mode.

@@ -12,7 +12,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.auth.password_
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import AUTH_FAILED, EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.encryption import split_identities
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recipients import (
-    InvalidRecipients,
     parse_recipients,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki import pem, tls_files
@@ -94,24 +93,14 @@ def test_a_file_that_etcd_reads_itself_is_refused_unless_it_is_plain_text(form):
     assert bool(problem) == (form not in ("clean", "no final newline", "CRLF"))
 
 
-@pytest.mark.parametrize("encodings", [("utf-8", "utf-16"), ("utf-16", "utf-8")], ids="+".join)
-@pytest.mark.parametrize("appended", [OTHER_CERTIFICATE, KEY], ids=["CA", "key"])
-def test_a_bundle_in_two_encodings_is_refused(encodings, appended):
-    with pytest.raises(pem.PemError):
-        tls_files.normalize(CERTIFICATE.encode(encodings[0]) + appended.encode(encodings[1]), tls_files.BUNDLE)
-
-
-def test_recipients_in_two_encodings_are_refused(tmp_path):
-    (tmp_path / "joined").write_bytes(f"{RECIPIENT}\n".encode() + f"{RECIPIENT}\n".encode("utf-16"))
-    with pytest.raises(InvalidRecipients):
-        recipients(tmp_path / "joined")
-
-
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_joined_files_keep_their_certificates_and_comments(encoding):
-    parts = (CERTIFICATE, "# " + OTHER_CERTIFICATE.replace("\n", " ") + "\n", CERTIFICATE)
-    joined = b"".join(part.encode(encoding) for part in parts)
-    assert pem.encode(pem.certificates(joined)) == 2 * CERTIFICATE
+@pytest.mark.parametrize("second", ["clean", "UTF-8 with a BOM", "PowerShell"])
+@pytest.mark.parametrize("first", ["clean", "UTF-8 with a BOM", "PowerShell"])
+@pytest.mark.parametrize("name", ["bundle.crt", "identity.txt", "recipients.txt"])
+def test_the_parts_of_a_file_of_keys_may_differ_in_their_encoding(tmp_path, name, first, second):
+    text, read, expected = READERS[name]
+    commented_out = "# " + OTHER_CERTIFICATE.replace("\n", " ") + "\n"
+    (tmp_path / name).write_bytes(SAVED[first](commented_out) + SAVED[second](text) + SAVED[first](commented_out))
+    assert read(tmp_path / name) == expected
 
 
 def test_a_password_in_an_unknown_encoding_is_refused(tmp_path):

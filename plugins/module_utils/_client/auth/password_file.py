@@ -18,7 +18,7 @@ def root_login(path: str) -> dict[str, str]:
     step = Advice("Correct root_password_file, or set username and password.", terms.LOG_IN)
     try:
         with open(path, "rb") as file:
-            password = re.split("[\r\n]", decode_text(file.read(), errors="strict"))[0]
+            password = re.split("[\r\n]", decode_text(file.read()))[0]
     except (OSError, UnicodeError) as error:
         cause = getattr(error, "strerror", "it is not text")
         raise EtcdError(AUTH_FAILED, f"cannot read the root password from {path}: {cause}", next_step=step) from None

@@ -14,6 +14,7 @@ from ..refusals import terms
 from ..refusals.advice import Advice, advise
 from ..refusals.refusal import Refusal
 from ..state.peer_urls import addresses
+from ..state.text import decode_keys
 
 # The last alternative is the start of an OpenSSH key without its header.
 _PRIVATE_KEY = re.compile(
@@ -34,8 +35,10 @@ def has_private_key(text: str) -> bool:
 
 
 def key_file_lines(text: str) -> list[str]:
-    """Returns the lines of a key file, without indentation and the byte order marks of files that were joined."""
-    return [line.strip() for line in re.split(r"\r\n?|\n", text.replace("\ufeff", ""))]
+    """Returns the lines of a key file, without indentation."""
+    # Ansible's lookup `file` reads any file as UTF-8, and keeps the other bytes as surrogates.
+    decoded = decode_keys(text.encode("utf-8", "surrogateescape"))
+    return [line.strip() for line in re.split(r"\r\n?|\n", decoded)]
 
 
 def split_identities(text: str) -> list[str]:

@@ -12,7 +12,6 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..state.text import decode_text
 from .encryption import has_private_key, key_file_lines
 
 _SSH_TYPE = r"(?:ssh-(?:ed25519|rsa|dss)|ecdsa-sha2-|sk-ssh-|sk-ecdsa-)[^\s,]*"
@@ -56,11 +55,7 @@ def _lines_of(entry: str) -> list[str]:
     """Returns the lines of one item of `recipients`. Raises InvalidRecipients if it is empty or has a private key."""
     if has_private_key(entry):
         raise InvalidRecipients("It has a private key. Use the public one, which age-keygen -y prints.")
-    # The lookup `file` reads any file as UTF-8, and keeps the other bytes as surrogates.
-    text = decode_text(entry.encode("utf-8", "surrogateescape"))
-    if "\0" in text:
-        raise InvalidRecipients("It mixes UTF-16 with another encoding. Save each part as ASCII, and join them again.")
-    lines = key_file_lines(text)
+    lines = key_file_lines(entry)
     # An empty item is a failed lookup rather than a wish for plaintext.
     if not any(lines):
         raise InvalidRecipients("It has an empty item. Remove it, or check the lookup that it comes from.")

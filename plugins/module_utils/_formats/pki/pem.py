@@ -14,7 +14,7 @@ import re
 import typing as t
 from dataclasses import dataclass, field
 
-from ..._core.state.text import decode_text
+from ..._core.state.text import decode_keys
 from . import der
 
 CERTIFICATE = "CERTIFICATE"
@@ -24,8 +24,7 @@ _CERTIFICATES = (CERTIFICATE, "X509 CERTIFICATE", "TRUSTED CERTIFICATE")
 _ENCRYPTED_KEY = "ENCRYPTED PRIVATE KEY"
 _LINE_LENGTH = 64
 
-# Anything but visible ASCII may precede a comment, such as the byte order mark of an appended file.
-_COMMENT = re.compile(r"^[^!-~\n]*(?:#|;|// ).*", re.MULTILINE)
+_COMMENT = re.compile(r"^[^\S\n]*(?:#|;|// ).*", re.MULTILINE)
 _BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]{1,40})-----((?:[^-]+|-(?!----))*)(-----END \1-----)?")
 _STRICT_BLOCK = re.compile(
     r"^-----BEGIN ([A-Z0-9 ]{1,40})-----[ \t]*\r?\n([A-Za-z0-9+/= \t\r\n]*)^-----END \1-----[ \t]*(?:\r?\n|\Z)",
@@ -69,10 +68,7 @@ def read_blocks(data: bytes) -> list[Block]:
         raise PemError("is a PKCS#12 archive: convert it with openssl pkcs12 -nodes")
     if _label_of(data):
         return [Block(_label_of(content), content) for content in der.split(data)]
-    text = re.sub(r"\r|\\[rn]", "\n", decode_text(data))
-    # A block in another encoding would be skipped silently, and a key in it would be installed with a CA bundle.
-    if text.count("-----BEGIN") != data.replace(b"\0", b"").count(b"-----BEGIN"):
-        raise PemError("mixes UTF-16 with another encoding: save each part as ASCII, and join them again")
+    text = re.sub(r"\r|\\[rn]", "\n", decode_keys(data))
     if text.lstrip().startswith("$ANSIBLE_VAULT;"):
         raise PemError("is encrypted with ansible-vault, which a module cannot read: run ansible-vault decrypt on it")
     blocks = []

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 
+from ..._core.state.text import decode_keys
 from . import der, pem
 from .pem import Block, PemError
 from .x509 import InvalidCertificate, read_der
@@ -93,11 +94,11 @@ def _original_text(data: bytes, kind: str) -> str:
 
     Of a certificate file, or of a bundle that contains a private key, only the certificates are kept.
     """
-    # Not `decode_text`: hosts have exactly this text, so a change replaces their files and restarts their members.
+    # Not `decode_keys`: hosts have exactly this text, so a change replaces their files and restarts their members.
     text = data.decode("utf-8", "ignore")
     if kind == CERTIFICATE:
         return "".join(block + ending for block, ending in pem.certificate_texts(text))
-    if kind == BUNDLE and f"{pem.PRIVATE_KEY}-" in text:
+    if kind == BUNDLE and f"{pem.PRIVATE_KEY}-" in decode_keys(data):
         return "".join(f"{block}\n" for block, _ending in pem.certificate_texts(text))
     return text
 

@@ -12,7 +12,7 @@ import subprocess
 import typing as t
 from pathlib import Path
 
-from ..._core.state.text import decode_text
+from ..._core.state.text import decode_keys
 from ..._core.tls.ca_directory import PLAIN, CaDirectory, CaKey, protection_of
 from ..._core.tls.ca_state import CA_PATHS
 from ..host.file_facts import read_bytes, read_text_if_exists
@@ -83,7 +83,7 @@ def _key_file(path: str, name: str) -> str:
 def _read_key(file: str) -> str | None:
     """Returns the text of a key file, or None if it is missing or permission is denied."""
     try:
-        return decode_text(read_bytes(file))
+        return decode_keys(read_bytes(file))
     except (FileNotFoundError, PermissionError):
         return None
 

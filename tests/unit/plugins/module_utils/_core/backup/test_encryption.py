@@ -8,7 +8,6 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import encryption
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.text import decode_text
 
 SECRET = "AGE-SECRET-KEY-1TESTONLY"
 
@@ -59,9 +58,9 @@ def test_each_problem_has_its_code_and_no_long_key(refusal, code):
 def test_an_identity_file_is_split_into_its_keys(encoding):
     ssh = "-----BEGIN RSA PRIVATE KEY-----\nTESTONLY\n-----END RSA PRIVATE KEY-----"
     text = f"AGE-PLUGIN-X-1A\nPublic key: age1\n# {SECRET}OLD\n{SECRET} # Zoë\n{ssh}".replace("\n", " \r\n\t")
-    data = text.encode(encoding)
-    assert encryption.split_identities(decode_text(data)) == [SECRET, ssh, "AGE-PLUGIN-X-1A"]
-    assert encryption.has_private_key(repr([data.decode("utf-8", "replace")]))
+    read = text.encode(encoding).decode("utf-8", "replace")
+    assert encryption.split_identities(read) == [SECRET, ssh, "AGE-PLUGIN-X-1A"]
+    assert encryption.has_private_key(repr([read]))
 
 
 def test_only_the_start_of_a_public_key_is_shown():
