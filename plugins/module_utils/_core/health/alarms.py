@@ -17,7 +17,7 @@ from ..refusals import terms
 from ..refusals.advice import Advice, advise, in_order, join_advice
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
-from ..state.model import CORRUPT, NOSPACE, Alarm, Cluster, Member, Status, hex_id
+from ..state.model import CORRUPT, NOSPACE, Alarm, Cluster, Member, Status
 from ..state.quorum import alarms_of, has_alarm, quorum_of
 from ..state.steps import COMPACT, DISARM_CORRUPT, DISARM_NOSPACE, Step
 from .compaction import HELD_BACK, HELD_BACK_CAUSE, HELD_BACK_STEP
@@ -99,7 +99,7 @@ def _check_corruption(cluster: Cluster, hashes: t.Sequence[Hash]) -> Refusal | N
         return _corruption_passed(cluster, common_hash, count)
     wrong = [member for member in cluster.members if member.member_id in wrong_members(cluster, sides)]
     if not wrong:
-        names = sides_text([_member_label(cluster, member_id) for member_id in side] for side in sides)
+        names = sides_text([cluster.label_of(member_id) for member_id in side] for side in sides)
         return _corruption_undecided(
             cluster, f"the hashes differ ({names}), and no majority of independent copies agrees", _FIND_RIGHT_SIDE
         )
@@ -130,7 +130,7 @@ def _why_not_comparable(cluster: Cluster, hashes: t.Sequence[Hash]) -> str:
         )
     if len({reported.compact_revision for reported in hashes}) > 1:
         revisions = ", ".join(
-            f"{_member_label(cluster, reported.member_id)} up to {reported.compact_revision}" for reported in hashes
+            f"{cluster.label_of(reported.member_id)} up to {reported.compact_revision}" for reported in hashes
         )
         return f"the hashes are not comparable because the members are compacted at different revisions: {revisions}"
     return ""
@@ -300,7 +300,7 @@ def _alarm_still_active(cluster: Cluster, step: Step) -> Refusal:
 
 def alarms_text(cluster: Cluster) -> str:
     """Returns the active alarms and each member's quota usage, one per line."""
-    alarms = [f"{alarm.kind} raised by {_member_label(cluster, alarm.member_id)}" for alarm in alarms_of(cluster)]
+    alarms = [f"{alarm.kind} raised by {cluster.label_of(alarm.member_id)}" for alarm in alarms_of(cluster)]
     members = sorted(
         describe_usage(cluster, member) for member in cluster.members if cluster.status_of(member.member_id)
     )
@@ -314,8 +314,3 @@ def describe_usage(cluster: Cluster, member: Member) -> str:
     if status.db_size_quota > 0:
         quota = f"{100 * status.db_size // status.db_size_quota}% of a quota of {status.db_size_quota}"
     return f"{member.label} has {status.db_size} bytes, {status.db_size_in_use} in use, {quota}"
-
-
-def _member_label(cluster: Cluster, member_id: int) -> str:
-    member = cluster.member(member_id)
-    return member.label if member else hex_id(member_id)

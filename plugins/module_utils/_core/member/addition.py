@@ -11,7 +11,7 @@ from ..refusals.advice import Advice, advise, either, join_advice
 from ..refusals.quorum import endpoints_remedy, join_labels, unhealthy_voters, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
-from ..state.model import CORRUPT, Cluster, hex_id
+from ..state.model import CORRUPT, Cluster
 from ..state.quorum import (
     DISCONNECTED,
     Quorum,
@@ -122,7 +122,7 @@ def no_corrupt_alarm(cluster: Cluster, step: Step) -> Refusal | None:
         return None
     before = quorum_of(cluster)
     alarmed_ids = {alarm.member_id for alarm in alarms_of(cluster) if alarm.kind == CORRUPT}
-    members = " and ".join(_label_or_id(cluster, member_id) for member_id in sorted(alarmed_ids))
+    members = " and ".join(cluster.label_of(member_id) for member_id in sorted(alarmed_ids))
     if alarms.are_corrupt_members_removed(cluster):
         next_step = alarms.disarm_step(CORRUPT)
     else:
@@ -136,9 +136,3 @@ def no_corrupt_alarm(cluster: Cluster, step: Step) -> Refusal | None:
         before=before,
         after=Quorum(before.voters + 1, before.healthy),
     )
-
-
-def _label_or_id(cluster: Cluster, member_id: int) -> str:
-    """Returns the member's label, or its ID if it has been removed."""
-    member = cluster.member(member_id)
-    return member.label if member else hex_id(member_id)

@@ -15,7 +15,7 @@ from ..refusals.advice import Advice, advise
 from ..refusals.duplicates import duplicate_member
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Duplicate, Member, hex_id
-from ..state.peer_urls import addresses
+from ..state.peer_urls import addresses, hosts_in
 from ..state.steps import Step
 from .identity import Identity
 
@@ -64,7 +64,7 @@ def old_host_not_expected(cluster: Cluster, identity: Identity, target: Member) 
     if identity.member_ids or old_responds or cluster.status_of(target.member_id) is None:
         return None
     for url in cluster.unclaimed_endpoints:
-        if _hosts((url,)) & _hosts(target.peer_urls):
+        if hosts_in((url,)) & hosts_in(target.peer_urls):
             return Refusal(
                 codes.AMBIGUOUS_IDENTITY,
                 f"{target.name} runs as member {hex_id(target.member_id)}, which is registered at "
@@ -78,7 +78,3 @@ def old_host_not_expected(cluster: Cluster, identity: Identity, target: Member) 
                 ),
             )
     return None
-
-
-def _hosts(urls: tuple[str, ...]) -> set[str]:
-    return {address.rpartition(":")[0] for address in addresses(urls)}

@@ -16,7 +16,7 @@ from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
-from ..state.peer_urls import addresses
+from ..state.peer_urls import addresses, hosts_in
 from .identity import Identity, InvalidMemberIDError, parse_member_id
 
 # Shorter prefixes of an ID could be ordinary names, such as db01.
@@ -32,11 +32,7 @@ Hosts = t.Mapping[Member, t.AbstractSet[str]]
 
 def advertised_hosts(members: t.Iterable[Member]) -> dict[Member, set[str]]:
     """Returns the hosts in the peer and client URLs of each member."""
-    return {member: _hosts_in((*member.peer_urls, *member.client_urls)) for member in members}
-
-
-def _hosts_in(urls: tuple[str, ...]) -> set[str]:
-    return {address.rpartition(":")[0] for address in addresses(urls)}
+    return {member: hosts_in((*member.peer_urls, *member.client_urls)) for member in members}
 
 
 def likely_members(hosts: Hosts, identity: Identity) -> list[Member]:
@@ -49,7 +45,7 @@ def members_at_other_port(hosts: Hosts, identity: Identity) -> list[Member]:
 
     A port may be all that tells two members apart, so this applies only without a name, and if other hosts are in use.
     """
-    wanted = _hosts_in(identity.peer_urls)
+    wanted = hosts_in(identity.peer_urls)
     on_host = [member for member in hosts if any(_is_among(host, {member.name, *hosts[member]}) for host in wanted)]
     if identity.name or len(on_host) != 1 or len(hosts) == 1:
         return []

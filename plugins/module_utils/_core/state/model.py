@@ -372,6 +372,11 @@ class Cluster:
     def member(self, member_id: int) -> Member | None:
         return next((member for member in self.members if member.member_id == member_id), None)
 
+    def label_of(self, member_id: int) -> str:
+        """Returns the member's label, or its ID if it has been removed."""
+        member = self.member(member_id)
+        return member.label if member else hex_id(member_id)
+
     def disconnected_from(self, member_id: int) -> tuple[Member, ...]:
         """Returns the voting members that this member cannot reach, although they follow the same leader."""
         unreachable_ids: set[int] = set()

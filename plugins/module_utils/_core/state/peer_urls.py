@@ -104,6 +104,10 @@ def addresses(peer_urls: list[str] | tuple[str, ...]) -> frozenset[str]:
     return frozenset(url.split("://", 1)[-1] for url in comparable_urls(peer_urls))
 
 
+def hosts_in(peer_urls: tuple[str, ...]) -> set[str]:
+    return {address.rpartition(":")[0] for address in addresses(peer_urls)}
+
+
 def _comparable_url(url: str) -> str:
     try:
         return normalise_url(url)

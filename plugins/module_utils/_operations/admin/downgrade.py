@@ -24,11 +24,12 @@ from ..._core.rollout.downgrade_progress import has_downgrade_target, lowest_min
 from ..._core.state.model import Cluster
 from ..._core.state.steps import CANCEL_DOWNGRADE, ENABLE_DOWNGRADE, Step
 from ..._core.state.versions import Minor, format_minor
+from ..cluster.changeable import observe_with_retry
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused, Wait
 from ..cluster.lock import MembershipLock
 from ..cluster.observe import observe
-from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
+from ..cluster.waiting import Clock, Waiter
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
@@ -246,26 +247,13 @@ class _Run:
     def _observe_until(self, precondition: t.Callable[[Cluster], Refusal | None]) -> Cluster:
         """Observes the cluster until `precondition` returns no refusal. Raises Refused, EtcdError."""
         while True:
-            cluster = self._observe_with_retry()
+            cluster = observe_with_retry(lambda: observe(self._pool), self._waiter, self._latest)
             self._latest = cluster
             self._before = self._before or cluster
             refusal = precondition(cluster)
             if refusal is None:
                 return cluster
             self._waiter.wait_out(refusal, cluster)
-
-    def _observe_with_retry(self) -> Cluster:
-        """Returns the cluster's state. If the cluster stops responding, retries for as long as an election takes."""
-        while True:
-            try:
-                return observe(self._pool)
-            except Refused as refused:
-                self._waiter.wait_out(refused.refusal, self._latest or UNKNOWN_CLUSTER)
-            except EtcdError as error:
-                if self._latest is None or error.code not in errors.UNCERTAIN:
-                    raise
-                unreachable = server.stopped_responding(self._latest, error.message, error.next_step)
-                self._waiter.wait_out(unreachable, self._latest, limit=ELECTION_WAIT_SECONDS)
 
     def _voter(self) -> Endpoint:
         """Returns the endpoint of the leader or another voting member. With quorum, at least one responds."""

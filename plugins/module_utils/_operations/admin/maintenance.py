@@ -24,12 +24,13 @@ from ..._core.state import steps
 from ..._core.state.model import Alarm, Cluster
 from ..._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from ..._core.state.steps import Step
+from ..cluster.changeable import observe_with_retry
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
 from ..cluster.lock import MembershipLock
 from ..cluster.observe import observe
 from ..cluster.safe_revision import find_safe_revision
-from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
+from ..cluster.waiting import Clock, Waiter
 from ..member.request import endpoint_for, request, wait_for_propagation
 
 if t.TYPE_CHECKING:
@@ -137,17 +138,7 @@ class _Run:
                 self._execute(verdict.steps[0], cluster)
 
     def _observe_with_retry(self) -> Cluster:
-        """Returns the cluster's state. If the cluster stops responding, retries for as long as an election takes."""
-        while True:
-            try:
-                return self._observer(self._pool)
-            except Refused as refused:
-                self._waiter.wait_out(refused.refusal, self._latest or UNKNOWN_CLUSTER)
-            except EtcdError as error:
-                if self._latest is None or error.code not in errors.UNCERTAIN:
-                    raise
-                unreachable = server.stopped_responding(self._latest, error.message, error.next_step)
-                self._waiter.wait_out(unreachable, self._latest, limit=ELECTION_WAIT_SECONDS)
+        return observe_with_retry(lambda: self._observer(self._pool), self._waiter, self._latest)
 
     def _ensure_lock(self, cluster: Cluster) -> bool:
         """Returns whether the membership lock was already held, and otherwise tries to acquire it.

@@ -1,16 +1,18 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Waits for a cluster that can accept a change."""
+"""Waits for a cluster that responds, or that can accept a change."""
 
 from __future__ import annotations
 
 import typing as t
 
+from ..._client.errors import UNCERTAIN, EtcdError
 from ..._core.refusals.preconditions import check_changeable
+from ..._core.refusals.server import stopped_responding
 from .exceptions import Refused
 from .observe import observe
-from .waiting import UNKNOWN_CLUSTER, Waiter
+from .waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Waiter
 
 if t.TYPE_CHECKING:
     from ..._core.state.model import Cluster
@@ -37,3 +39,20 @@ def observe_changeable(
         if refusal is None:
             return cluster
         waiter.wait_out(refusal, cluster)
+
+
+def observe_with_retry(observer: t.Callable[[], Cluster], waiter: Waiter, latest: Cluster | None) -> Cluster:
+    """Returns the cluster's state. Raises Refused and EtcdError.
+
+    If the cluster has stopped responding since the `latest` observation, retries for as long as an election takes.
+    """
+    while True:
+        try:
+            return observer()
+        except Refused as refused:
+            waiter.wait_out(refused.refusal, latest or UNKNOWN_CLUSTER)
+        except EtcdError as error:
+            if latest is None or error.code not in UNCERTAIN:
+                raise
+            unreachable = stopped_responding(latest, error.message, error.next_step)
+            waiter.wait_out(unreachable, latest, limit=ELECTION_WAIT_SECONDS)
