@@ -134,6 +134,16 @@ class ProcessHost(Host):
         return self._ports
 
 
+def start_time(pid: int) -> str:
+    """Returns the start time in clock ticks since boot, or an empty string for a missing or zombie process."""
+    # Read /proc, because some builds of Python lack `os.pidfd_open`.
+    try:
+        fields = Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].decode().split()
+    except OSError:
+        return ""
+    return "" if fields[0] in ("Z", "X") else fields[19]
+
+
 def _copy_sparse(source: Path | str, target: Path | str) -> None:
     """Makes a sparse copy, because etcd preallocates its files."""
     subprocess.run(["cp", "-a", "--sparse=always", source, target], check=True)

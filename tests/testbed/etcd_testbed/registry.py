@@ -27,6 +27,7 @@ from typing import IO, Any
 
 from . import releases, session, waiting
 from .cluster import Cluster
+from .processes import start_time
 from .programs import COMMAND
 
 DOWN_SECONDS = 20.0
@@ -212,27 +213,17 @@ def find(name: str | None) -> Record:
 
 def take_down(record: Record) -> None:
     """Terminates the managing process, and waits until it has removed its cluster and exited."""
-    started = _start_time(record.pid)
+    started = start_time(record.pid)
     # The lock shows that the PID has not been reused.
-    if started is None or not record.is_held():
+    if not started or not record.is_held():
         return
     with suppress(ProcessLookupError):
         os.kill(record.pid, signal.SIGTERM)
     waiting.until(
         f"{record.name} to stop",
-        lambda: f"process {record.pid} is still running" if _start_time(record.pid) == started else None,
+        lambda: f"process {record.pid} is still running" if start_time(record.pid) == started else None,
         DOWN_SECONDS,
     )
-
-
-def _start_time(pid: int) -> str | None:
-    """Returns the process's start time, or ``None`` if it has exited, even if it has not been reaped."""
-    # Read /proc, because some builds of Python lack `os.pidfd_open`.
-    try:
-        fields = Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rpartition(")")[2].split()
-    except (FileNotFoundError, ProcessLookupError):
-        return None
-    return None if fields[0] == "Z" else fields[19]
 
 
 def _member_records(cluster: Cluster) -> tuple[MemberRecord, ...]:

@@ -22,6 +22,7 @@ from pathlib import Path
 import docker
 import docker.errors
 
+from ..processes import start_time
 from .engine import asking
 
 PROJECT = "quorum.etcd.project"
@@ -53,7 +54,7 @@ class Owner:
             boot=_read_or_empty("/proc/sys/kernel/random/boot_id"),
             namespace=os.readlink("/proc/self/ns/pid"),
             pid=os.getpid(),
-            started=_start_time(os.getpid()),
+            started=start_time(os.getpid()),
         )
 
     @classmethod
@@ -73,20 +74,12 @@ class Owner:
             return False
         if self.boot != current.boot:
             return True
-        return self.namespace == current.namespace and _start_time(self.pid) != self.started
+        return self.namespace == current.namespace and start_time(self.pid) != self.started
 
 
 def _read_or_empty(path: str) -> str:
     with contextlib.suppress(OSError):
         return Path(path).read_text().strip()
-    return ""
-
-
-def _start_time(pid: int) -> str:
-    """Returns the start time in clock ticks since boot, or an empty string for a missing or zombie process."""
-    with contextlib.suppress(OSError):
-        state, *fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-        return "" if state in "ZX" else fields[18]
     return ""
 
 
