@@ -9,7 +9,6 @@ import typing as t
 
 from ..._client.errors import UNCERTAIN, EtcdError
 from ..._core.refusals.preconditions import check_changeable
-from ..._core.refusals.server import stopped_responding
 from .exceptions import Refused
 from .observe import observe
 from .waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Waiter
@@ -54,5 +53,8 @@ def observe_with_retry(observer: t.Callable[[], Cluster], waiter: Waiter, latest
         except EtcdError as error:
             if latest is None or error.code not in UNCERTAIN:
                 raise
+            # Imported lazily: the modules for users and roles also import this file, and never need it.
+            from ..._core.refusals.server import stopped_responding  # pylint: disable=import-outside-toplevel
+
             unreachable = stopped_responding(latest, error.message, error.next_step)
             waiter.wait_out(unreachable, latest, limit=ELECTION_WAIT_SECONDS)
