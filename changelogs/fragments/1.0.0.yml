@@ -7,6 +7,8 @@ minor_changes:
   - etcd_snapshot_restore - add the option ``origin``, and return ``revoked_keys``.
   - ``ansible-doc`` lists the role's common variables once, under the entry point ``main``.
   - rotate_certificates - refuse a misspelled variable that decides which CAs remain trusted.
+  - The error for a cron expression in a schedule gives an example instead of a translation.
+  - A root password file, a list of checksums and the key of a private CA may be in UTF-16.
 removed_features:
   - The modules ``evaluate``, ``role_check`` and ``etcd_certificate_plan``, the filters ``log_complaints`` and ``option_problems``, and the test ``same_release``.
   - etcd_served_certificate - the options for a single certificate. Use ``certificates``.

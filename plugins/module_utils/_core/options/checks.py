@@ -12,6 +12,7 @@ import typing as t
 from ..archive.limits import MAX_INTERVAL_SECONDS, MIN_INTERVAL_SECONDS
 from ..config.environment import is_one_line
 from ..config.spelling import closest_match
+from ..discovery.launch import is_within
 from ..refusals.refusal import ACCEPTABLE, CODES
 from ..state import peer_urls
 from ..state.cluster_name import composed_name
@@ -170,15 +171,10 @@ def dedicated_directory(value: t.Any) -> str:
     return directory(value)
 
 
-def is_below(path: str, parent: str) -> bool:
-    """Returns whether `path` is the directory `parent`, or is inside it."""
-    return f"{path.rstrip('/')}/".startswith(f"{parent.rstrip('/')}/")
-
-
 def persistent_directory(value: t.Any) -> str:
     """Returns an error message unless the value is a directory for etcd alone, whose contents survive a restart."""
     problem = dedicated_directory(value)
-    if not problem and any(is_below(str(value), volatile) for volatile in _VOLATILE_DIRECTORIES):
+    if not problem and any(is_within(str(value), volatile) for volatile in _VOLATILE_DIRECTORIES):
         return "This directory does not survive a restart. Use a directory on persistent storage."
     return problem
 

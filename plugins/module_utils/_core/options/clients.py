@@ -12,8 +12,9 @@ import typing as t
 from ..config.client_config import GENERIC, KUBE_APISERVER, PATRONI
 from ..config.environment import is_one_line
 from ..config.spelling import closest_match
+from ..discovery.launch import is_within
 from . import converters as types
-from .checks import dedicated_directory, is_below
+from .checks import dedicated_directory
 from .converters import ConversionError
 
 Client = t.Dict[str, t.Any]
@@ -184,7 +185,7 @@ def inventory_problems(values: t.Mapping[str, t.Any], groups: t.Mapping[str, t.S
                 yield f"The client {name} names {host}, which is neither a group nor a host of the inventory."
             elif owner != name:
                 yield f"The clients {owner} and {name} share {dest} on {host}. Give each its own dest."
-            elif host in members and any(is_below(dest, directory) for directory in etcd_directories):
+            elif host in members and any(is_within(dest, directory) for directory in etcd_directories):
                 yield f"{dest} on {host} belongs to etcd. Give the client {name} another dest."
 
 

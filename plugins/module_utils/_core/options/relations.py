@@ -9,7 +9,7 @@ import re
 import typing as t
 from dataclasses import dataclass
 
-from .checks import is_below
+from ..discovery.launch import is_within
 from .variables import VARIABLES
 
 
@@ -52,7 +52,7 @@ def _separate_directories(first: str, second: str, advice: str = "Use separate d
     """Returns the constraint that the directories in the variables `first` and `second` do not contain each other."""
 
     def check_overlap(first_dir: str, second_dir: str) -> str:
-        if first_dir and (is_below(first_dir, second_dir) or is_below(second_dir, first_dir)):
+        if first_dir and (is_within(first_dir, second_dir) or is_within(second_dir, first_dir)):
             return f"{first} ({first_dir}) and {second} ({second_dir}) overlap. {advice}"
         return ""
 
@@ -61,7 +61,7 @@ def _separate_directories(first: str, second: str, advice: str = "Use separate d
 
 def _check_wal_outside_data(wal_dir: str, data_dir: str) -> str:
     """Returns an error message if the WAL directory contains the data directory, or is inside its `member` folder."""
-    if wal_dir and (is_below(data_dir, wal_dir) or is_below(wal_dir, f"{data_dir.rstrip('/')}/member")):
+    if wal_dir and (is_within(data_dir, wal_dir) or is_within(wal_dir, f"{data_dir.rstrip('/')}/member")):
         return (
             f"etcd_cluster_wal_dir ({wal_dir}) and etcd_cluster_data_dir ({data_dir}) overlap. Use a separate WAL "
             "directory, or leave etcd_cluster_wal_dir empty."
