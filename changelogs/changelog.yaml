@@ -675,6 +675,9 @@ releases:
       - '**Remove backups and keys from git** with ``git rm --cached``, and change
         any pushed secrets. Their directories are ignored, so add encrypted CAs with
         ``git add --force``.'
+      - '**Rename the rotation variables** ``etcd_cluster_keep_old_authorities`` to
+        ``etcd_cluster_keep_old_ca``, and ``etcd_cluster_rotate_authorities`` to ``etcd_cluster_rotate_ca``.
+        Do not accept ``misspelled_variable`` for them.'
       - '**Set a root password if clients have prefixes**, or accept ``prefixes_not_enforced``.'
       - '**Update the off-site command.** Replace ``{directory}`` with ``{path}``,
         set ``etcd_cluster_backup_recipients`` or a literal ``[]``, and run ``deploy``.
@@ -698,6 +701,8 @@ releases:
         a protection.
       - Remove ``restore`` from plays that run regularly, or set a new ``etcd_cluster_restore_again``.
         Repeating it after keys have changed causes ``already_restored``.
+      - Replace your calls of internal plugins, and of ``evaluate``, ``role_check``,
+        ``log_complaints`` and ``same_release``, with the role or Ansible's own plugins.
       - 'Set ``etcd_cluster_backup_keep: 7`` if the controller should delete backups.
         Give hosts space for daily and recent ones.'
       - To repeat a removal while a member is down or resembles the request, accept
@@ -705,6 +710,9 @@ releases:
         or ``member_not_found`` instead of ``ambiguous_identity``.
       - Update scripts that read ``snapshot.hash``, which is ``null``, or expect ``TIME.db``.
         The longer names still match ``*.db`` or ``*.db.age``, and sort by time.
+      - 'Use ``etcd_alarm_info`` to list alarms: ``etcd_alarm`` requires ``state:
+        absent``. Use the entry point ``plan`` instead of ``preview``, and the option
+        ``certificates`` of ``etcd_certificate_check`` instead of ``wanted`` and ``hosts``.'
       bugfixes:
       - Backups that are uploaded to one directory in the same second do not overwrite
         each other.
@@ -723,11 +731,24 @@ releases:
       - restore_keys - wait up to three minutes until Kubernetes has reserved restored
         node ports and cluster IPs.
       minor_changes:
+      - A root password file, a list of checksums and the key of a private CA may
+        be in UTF-16.
+      - The error for a cron expression in a schedule gives an example instead of
+        a translation.
+      - ansible-doc lists the role's common variables once, under the entry point
+        ``main``.
       - etcd_snapshot, etcd_backup, etcd_data_dir_snapshot - return ``snapshot.is_stale``.
       - etcd_snapshot_restore - add the option ``origin``, and return ``revoked_keys``.
+      - rotate_certificates - refuse a misspelled variable that decides which CAs
+        remain trusted.
       release_summary: No restore, recovery or drill leaves behind a write that a
         reachable file shows, unless you confirm the loss. Before you upgrade, read
         ``docs/reference/upgrade-notes.md``.
+      removed_features:
+      - The modules ``evaluate``, ``role_check`` and ``etcd_certificate_plan``, the
+        filters ``log_complaints`` and ``option_problems``, and the test ``same_release``.
+      - etcd_host_info - the option ``certificates[].authority``. Use ``certificates[].ca``.
+      - etcd_served_certificate - the options for a single certificate. Use ``certificates``.
       security_fixes:
       - The error for an invalid off-site command does not show its arguments.
     fragments:

@@ -5,7 +5,7 @@ release_summary: >-
 minor_changes:
   - etcd_snapshot, etcd_backup, etcd_data_dir_snapshot - return ``snapshot.is_stale``.
   - etcd_snapshot_restore - add the option ``origin``, and return ``revoked_keys``.
-  - ``ansible-doc`` lists the role's common variables once, under the entry point ``main``.
+  - ansible-doc lists the role's common variables once, under the entry point ``main``.
   - rotate_certificates - refuse a misspelled variable that decides which CAs remain trusted.
   - The error for a cron expression in a schedule gives an example instead of a translation.
   - A root password file, a list of checksums and the key of a private CA may be in UTF-16.
