@@ -111,18 +111,21 @@ def capture(state: State, member: ArchivedMember, store: Store, commit: Commit |
     """
     stored = _await_database(member.database, commit)
     checkpoint = stored.extended(commit.applied, commit.revision) if stored and commit else stored
+    has_unseen_write = False
     with NewIncrement(store) as increment:
 
         def add_write(entry: Fields) -> None:
-            nonlocal checkpoint
+            nonlocal has_unseen_write
             if not member.is_archived(entry):
                 return
             increment.add(entry)
             if stored and checkpoint and stored.index < entry["Index"] <= checkpoint.index and not is_key_write(entry):
                 # The database may not have this write yet, and the revision does not show it.
-                checkpoint = checkpoint._replace(leases="", auth="")
+                has_unseen_write = True
 
         state, error = _read_committed(state, member.wal_dir, commit, checkpoint, add_write)
+        if checkpoint and has_unseen_write:
+            checkpoint = checkpoint._replace(leases="", auth="")
         state = state._replace(clock_offset=max(state.clock_offset, clock_offset()))
         if increment.last_entry:
             changes = None

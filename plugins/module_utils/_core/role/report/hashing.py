@@ -22,7 +22,7 @@ def needs_hashes(run: Run, status: StatusData) -> bool:
     # Hashing crashes a member whose database is damaged.
     if wanted is False or not (quorum and status["has_quorum"] and quorum["fault_tolerance"]):
         return False
-    members = t.cast("list[MemberProgress]", status["members"])
+    members = t.cast(t.List[MemberProgress], status["members"])
     found = {observed["host"]["data_dir"]["member_id"] for observed in run.reachable.values()}
     if all(member["id"] in found for member in members if member["reachable"]):
         return False
