@@ -12,8 +12,8 @@ import trustme
 from cryptography import x509
 
 from tests.integration.modules.driver import run_main
-from tests.integration.modules.test_certificates import found, pem, plan
 from tests.support.private_cas import reissue_expiring_in
+from tests.unit.plugins.module_utils._module.test_certificate_plan import found, pem, plan, refusal
 
 
 def write_expired(ca, folder):
@@ -31,7 +31,7 @@ def test_only_the_expiry_date_changes(tmp_path, key_type):
     path = write_expired(trustme.CA(key_type=key_type), tmp_path)
     path.chmod(0o640)
     expired = path.read_text()
-    assert plan(found(ca=expired), expired).refusal == "unusable_certificate"
+    assert refusal(found(ca=expired), expired) == "unusable_certificate"
     assert extend(path, days=100).changed
     assert not extend(path, days=100).changed
     old, new = x509.load_pem_x509_certificates(expired.encode() + path.read_bytes())
@@ -55,17 +55,6 @@ def test_bad_input_changes_nothing(tmp_path, fault):
     assert not run.ok
     assert ("days" if fault == "days" else str(tmp_path)) in run.message
     assert {file: file.read_text() for file in tmp_path.iterdir()} == before
-
-
-@pytest.mark.parametrize("length", [5, 200])
-def test_a_damaged_bundle_is_judged_by_its_intact_cas(length):
-    ca = pem(trustme.CA())
-    damaged = ca[:length]
-    assert plan(found(ca=damaged), ca).refusal == "ca_lost"
-    assert plan(found(ca=ca), damaged, elsewhere={"/former": damaged}).refusal == "ca_lost"
-    assert plan(found(), damaged, renew="all").error == "tls_error"
-    for private in (True, False):
-        assert plan(found(ca=ca + damaged, peer_ca=ca), ca, private=private)["hosts"][0]["installs_ca"]
 
 
 @pytest.mark.etcd(size=1, tls=True)

@@ -108,3 +108,16 @@ def test_the_restarts_of_a_rotation_are_planned_and_no_others():
     host["host"]["outdated"] = ["ETCD_SNAPSHOT_COUNT"]
     assert [one["outdated"] for one in plan(host, ca, renew="all")["planned_hosts"]] == [[]]
     assert [one["outdated"] for one in plan(host, ca, renew="ca")["planned_hosts"]] == [["QUORUM_ETCD_TRUST"]]
+
+
+@pytest.mark.parametrize("length", [5, 200])
+def test_a_damaged_bundle_is_judged_by_its_intact_cas(length):
+    ca = pem(trustme.CA())
+    damaged = ca[:length]
+    assert refusal(found(ca=damaged), ca) == "ca_lost"
+    assert refusal(found(ca=ca), damaged, elsewhere={"/former": damaged}) == "ca_lost"
+    with pytest.raises(EtcdError) as raised:
+        plan(found(), damaged, renew="all")
+    assert raised.value.code == "tls_error"
+    for private in (True, False):
+        assert plan(found(ca=ca + damaged, peer_ca=ca), ca, private=private)["hosts"][0]["installs_ca"]

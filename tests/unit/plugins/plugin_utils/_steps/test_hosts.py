@@ -73,6 +73,14 @@ def test_the_schedules_and_settings_are_checked_before_any_change(planner):
     assert play("hosts.check", checking(settings={"no-such-flag": 1}).context()).outcome == "invalid_variable"
 
 
+@pytest.mark.usefixtures("planner")
+def test_a_setting_that_the_installed_version_has_deprecated_causes_a_warning():
+    run = checking(settings={"max-snapshots": 2})
+    run.observed()["version"] = "3.6.16"
+    step = play("hosts.check", run.context())
+    assert (step.outcome, len(step.warnings)) == ("ok", 1)
+
+
 def test_a_run_without_the_ca_keys_says_so_once(planner):
     planner["keyless"] = {
         "common_cas": {},

@@ -40,6 +40,12 @@ def test_a_new_host_gets_its_binaries_and_is_checked_against_their_version(optio
     assert (step.labels[:2], step.outcome) == (first, outcome)
 
 
+def test_a_setting_that_the_new_binary_has_deprecated_causes_a_warning():
+    state = on_new_host(**ARCHIVE, settings={"max-snapshots": 2}).context()
+    step = play("install.host", state, etcd_host_info={"version": "3.6.16"})
+    assert (step.outcome, len(step.warnings)) == ("ok", 1)
+
+
 def test_installation_for_a_replay_does_not_mark_the_host_as_new():
     state = on_new_host(**ARCHIVE).context()
     step = play("install.host", state, {"with_directories": False}, etcd_host_info={"version": "3.6.16"})
