@@ -692,7 +692,8 @@ releases:
       - Give a Raft index instead of ``etcd_cluster_restore_until=end`` to leave out
         entries that no member has recorded as committed.
       - Handle ``keys_differ``, ``no_keys_selected`` and ``verification_failed`` if
-        ``restore_keys`` may leave no selected key with the source's value.
+        ``restore_keys`` may leave no selected key with the source's value. Accept
+        ``unmatched_pattern`` if one of several patterns may match no key.
       - If a directory has files from before and after a past restore, select the
         cluster as ``DIRECTORY@CLUSTER``, also in a drill.
       - In modules, quote numeric keys and passwords, correct invalid ``ETCDCTL_INSECURE_*``
@@ -728,6 +729,8 @@ releases:
         objects that would create an omitted claim anew.
       - restore_keys - keep a lock or leader key that a client holds with another
         lease, even with ``keys_differ``.
+      - restore_keys - refuse a list of patterns with ``unmatched_pattern`` if one
+        of them matches no key.
       - restore_keys - wait up to three minutes until Kubernetes has reserved restored
         node ports and cluster IPs.
       minor_changes:
@@ -753,4 +756,4 @@ releases:
       - The error for an invalid off-site command does not show its arguments.
     fragments:
     - 1.0.0.yml
-    release_date: '2027-01-05'
+    release_date: '2027-01-06'

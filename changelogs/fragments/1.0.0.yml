@@ -19,6 +19,7 @@ bugfixes:
   - Backups that are uploaded to one directory in the same second do not overwrite each other.
   - restore - order the clusters in a directory by the record that each restore writes, instead of by clocks.
   - restore_keys - after ``allocation_conflict``, the printed command leaves out objects that would create an omitted claim anew.
+  - restore_keys - refuse a list of patterns with ``unmatched_pattern`` if one of them matches no key.
   - restore_keys - wait up to three minutes until Kubernetes has reserved restored node ports and cluster IPs.
   - restore_keys - keep a lock or leader key that a client holds with another lease, even with ``keys_differ``.
   - etcd_data_dir_snapshot - give the snapshot the member's last Raft index, so that a replay skips no entry.

@@ -53,6 +53,7 @@ options:
       - root_password_unknown
       - survivor_behind
       - unclaimed_data
+      - unmatched_pattern
       - v2_keys
       - variables_not_loaded
       - version_bug

@@ -113,13 +113,14 @@ def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
     The keys are selected from the backup at `path`. Without `path`, `staging` must already hold them. Raises Refused.
     """
     staging = params["staging"]
-    warnings: list[str] = []
+    unmatched: list[str] = []
     managers = params["managers"]
     if params["path"]:
         remove_abandoned(staging)
-        warnings, managers = select_keys(params["path"], params["patterns"], staging, params["revision"])
+        unmatched, managers = select_keys(params["path"], params["patterns"], staging, params["revision"])
     if params["sha256"]:
         require_unchanged(params["path"], params["sha256"], params["path"])
+    warnings = list(_run_check(params, lambda: rules.check_patterns(unmatched, params["accept"])))
     keyspace = Keyspace(pool, params["wait_timeout"])
     cluster = with_metrics(pool, keyspace.cluster)
     warnings += _run_check(params, lambda: rules.check_source(rules.SourceBackup(**params["source"]), cluster))

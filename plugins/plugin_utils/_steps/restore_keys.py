@@ -8,7 +8,7 @@ from __future__ import annotations
 from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.keys.kubernetes import collector
 from ...module_utils._core.keys.kubernetes.conflicts import conflict_refusal
-from ...module_utils._core.keys.restore import has_writes
+from ...module_utils._core.keys.restore import check_patterns, has_writes
 from ...module_utils._core.output.lines import wrap
 from ...module_utils._core.records.keys import ConflictData, Outcomes, OwnedData, SearchData
 from ...module_utils._core.records.snapshots import HostFile
@@ -190,14 +190,13 @@ def _select_on_controller(step: Step, source: HostFile | None) -> Result:
     try:
         selected = snapshot_files.new_file()
         if source and source["is_temporary"]:
-            warnings, managers = select_keys(snapshot_files.fetch_file(step, source), patterns, selected)
+            unmatched, managers = select_keys(snapshot_files.fetch_file(step, source), patterns, selected)
         else:
             with snapshot_files.on_controller(step) as backup:
-                warnings, managers = select_keys(backup, patterns, selected, revision)
+                unmatched, managers = select_keys(backup, patterns, selected, revision)
     except OSError as error:
         raise path_error(step.run.options["restore_from"], error) from error
-    for warning in warnings:
-        step.warn(warning)
+    require_accepted(step, check_patterns(unmatched, step.run.options["accept"]))
     return {"src": selected, "managers": managers}
 
 

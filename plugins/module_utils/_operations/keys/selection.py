@@ -12,7 +12,7 @@ from collections import deque
 from contextlib import closing
 
 from ..._core.keys.kubernetes.objects import WriteOrder
-from ..._core.keys.patterns import Selection, patterns_text
+from ..._core.keys.patterns import Selection
 from ..._core.keys.restore import Record, no_keys_selected
 from ..._formats.bbolt.key_count import Version, visit_versions
 from ..._formats.wire_format import decode
@@ -29,11 +29,11 @@ _SPACE_CHECK_BYTES = 8 * 1024 * 1024
 class SelectedKeys(t.NamedTuple):
     """The result of selecting the keys to restore from a database.
 
-    warnings: about the patterns that match no key.
+    unmatched: the patterns that match no key.
     managers: the holder of kube-controller-manager's lease in that database, by hexadecimal Kubernetes key prefix.
     """
 
-    warnings: list[str]
+    unmatched: list[str]
     managers: Managers
 
 
@@ -68,10 +68,7 @@ def select_keys(database: str, patterns: t.Sequence[str], dest: str, revision: i
         with create_private_file(dest) as file:
             for record in by_creation.sorted():
                 write_record(file, record._replace(mod_revision=0))
-    warnings = []
-    if unmatched:
-        warnings.append(f"No key in the source matches {patterns_text(pattern.text for pattern in unmatched)}.")
-    return SelectedKeys(warnings, source.managers)
+    return SelectedKeys([pattern.text for pattern in unmatched], source.managers)
 
 
 def _read_versions(

@@ -282,6 +282,17 @@ def test_a_prefix_needs_a_wildcard(site, source):
     assert values(site, "/selected/") == numbered("/selected/")
 
 
+@pytest.mark.follows("unmatched_pattern")
+def test_a_mistyped_pattern_among_several_is_refused(site, source):
+    delete(site, "/selected/")
+    start = revision(site)
+    patterns = ["/selected/*", "/mistyped/*"]
+    refused = site.failure("restore_keys", *source, restore_keys=patterns)
+    assert (refused["refusal"]["code"], revision(site)) == ("unmatched_pattern", start)
+    site.play("restore_keys", *source, *arguments_in(step_of(refused)), restore_keys=patterns)
+    assert values(site, "/selected/") == numbered("/selected/")
+
+
 @pytest.mark.follows("other_cluster_backup")
 @pytest.mark.etcd(size=1)
 def test_the_backup_of_another_cluster_needs_consent(site, etcd_cluster, tmp_path):

@@ -13,6 +13,7 @@ from ...keys.restore import count_text, describe_key_count
 from ...options.variables import PREFIX
 from ...output.lines import table, wrap
 from ...records.keys import DeletionData, HiddenData, SearchData
+from ...refusals.refusal import KEYS_DIFFER, UNMATCHED_PATTERN
 from ..run.state import Run
 from .key_commands import omitted_lines, restore_command, source_file
 
@@ -109,7 +110,14 @@ def _group_lines(run: Run, scope: Scope, search: SearchData) -> t.Iterator[str]:
         for note in _group_caveats(scope, group, groups):
             yield from wrap(note, "    # ", "    # ")
         if group["until"] is not None:
-            yield f"    {restore_command(run, scope.source, group['patterns'], {scope.variable: group['until']})}"
+            variables = {"accept": ",".join(_accepted_codes(group)), scope.variable: group["until"]}
+            yield f"    {restore_command(run, scope.source, group['patterns'], variables)}"
+
+
+def _accepted_codes(group: DeletionData) -> list[str]:
+    """Returns the refusal codes that the command for a group of deletions accepts."""
+    # Some of a group's requests may have deleted nothing, or only keys that were created after the group began.
+    return [UNMATCHED_PATTERN] if len(group["patterns"]) > 1 else []
 
 
 def _group_row(number: int, group: DeletionData) -> tuple[str, ...]:
@@ -131,9 +139,10 @@ def _group_caveats(scope: Scope, group: DeletionData, groups: t.Sequence[Deletio
     if scope.compacted and group["until"] < min(scope.compacted + NEAR, group["last_index"] - 1):
         yield "The history begins just before this series. Any keys that it had deleted by then need a backup."
     if group["pending"]["count"]:
+        accepted = ",".join([*_accepted_codes(group), KEYS_DIFFER])
         yield (
             f"Marked for deletion, and waiting for finalizers: {describe_key_count(group['pending'])}. To rescue such "
-            "objects, add -e etcd_cluster_accept=keys_differ. If the deletion goes on, list it again when it is done."
+            f"objects, add -e etcd_cluster_accept={accepted}. If the deletion goes on, list it again when it is done."
         )
     if group["newer"]["count"]:
         yield (

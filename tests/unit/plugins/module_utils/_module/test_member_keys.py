@@ -172,10 +172,6 @@ def test_selected_key_is_restored_with_its_lease_or_not_at_all(tmp_path, store):
     assert store.leases[b"/lock/held"] == LIVE_LEASE
 
 
-def test_pattern_without_a_match_causes_a_warning(tmp_path, store):
-    assert "/typo" in plan(tmp_path, patterns=["/app/*", "/typo"]).warnings
-
-
 @pytest.mark.option("accept")
 @pytest.mark.parametrize(
     ("accept", "expected"), [(["keys_differ"], OVERWRITTEN), (all_codes_but("keys_differ"), RESTORED)]
@@ -192,6 +188,7 @@ def test_only_keys_differ_allows_overwriting(tmp_path, store, accept, expected):
         ("other_cluster_backup", {"source": {**SOURCE, "cluster_id": "c2"}}),
         ("other_cluster_backup", {"source": {**SOURCE, "has_other_history": True}}),
         ("quota_exceeded", {"quota": 100}),
+        ("unmatched_pattern", {"patterns": ["/app/*", "/typo"]}),
     ],
 )
 def test_refusal_is_overridden_only_by_its_own_code(tmp_path, store, code, options):

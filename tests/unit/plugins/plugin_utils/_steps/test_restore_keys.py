@@ -156,9 +156,17 @@ def test_a_selection_without_a_match_is_refused_after_the_deletions_are_shown():
     assert (step.outcome, step.all("member_keys"), len(commands_in(step.shown[0]))) == ("no_keys_selected", [], 1)
 
 
-def test_one_pattern_without_a_match_is_a_warning():
-    (warning,) = plan(selecting(restore_keys=["/sample/a", "/mistyped/*"])).warnings
-    assert "/mistyped/*" in warning
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_one_pattern_without_a_match_is_refused(check_mode):
+    accept = all_codes_but("unmatched_pattern")
+    step = plan(selecting(restore_keys=["/sample/a", "/mistyped/*"], accept=accept, check_mode=check_mode))
+    assert (step.outcome, step.all("member_keys")) == ("unmatched_pattern", [])
+
+
+def test_an_accepted_pattern_without_a_match_is_named():
+    step = plan(selecting(restore_keys=["/sample/a", "/mistyped/*"], accept=["unmatched_pattern"]))
+    (warning,) = step.warnings
+    assert (step.outcome, "/mistyped/*" in warning) == ("ok", True)
 
 
 @pytest.mark.parametrize(("until", "path"), [("", ON_HOST), ("14", REPLAYED)])

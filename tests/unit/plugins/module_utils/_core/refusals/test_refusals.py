@@ -106,6 +106,7 @@ FROM_ELSEWHERE = {
     "offsite_unusable",
     "keys_differ",
     "no_keys_selected",
+    "unmatched_pattern",
     "would_be_garbage_collected",
     "deletion_in_progress",
     "allocation_conflict",

@@ -78,7 +78,7 @@ def test_the_keys_are_those_of_one_moment(history):
 def test_an_exception_is_no_pattern_without_a_match(history, tmp_path):
     history.put("/a", "/b")
     database = history.save(tmp_path / "db")
-    assert select_keys(database, ["/a", "/b", "!/b"], str(tmp_path / "keys")).warnings == []
+    assert select_keys(database, ["/a", "/b", "!/b"], str(tmp_path / "keys")).unmatched == []
     assert list(history.values_at(None, ["*", "!/b"])) == ["/a"]
     with pytest.raises(Refused) as raised:
         history.values_at(2, ["/a", "!*"])

@@ -50,10 +50,10 @@ def test_the_last_version_of_each_selected_key_is_saved_in_the_order_of_creation
     keys = [b"/%d/%d" % (number % 3, number) for number in range(40)]
     history = [(draw.choice(keys), draw.choice([None, b"", b"%d" % number])) for number in range(200)]
     existing = write_database(tmp_path / "db", history)
-    warnings, _managers = select_keys(str(tmp_path / "db"), ["/0/*", "/1/*", "/1*", "/missing"], str(tmp_path / "keys"))
+    selected = select_keys(str(tmp_path / "db"), ["/0/*", "/1/*", "/1*", "/missing"], str(tmp_path / "keys"))
     with (tmp_path / "keys").open("rb") as file:
         assert list(spool.read_records(file)) == [record for record in existing if not record.key.startswith(b"/2")]
-    assert len(warnings) == 1
+    assert selected.unmatched == ["/missing"]
     assert (tmp_path / "keys").stat().st_mode & 0o777 == 0o600
     assert sorted(path.name for path in tmp_path.iterdir()) == ["db", "keys"]
 

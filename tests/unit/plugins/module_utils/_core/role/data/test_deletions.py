@@ -58,9 +58,10 @@ def test_each_group_has_a_row_and_a_whole_command():
         "-e",
         "etcd_cluster_restore_from=/backups/a.db",
     ]
+    accepting = [*start, "-e", "etcd_cluster_accept=unmatched_pattern"]
     assert list(map(shlex.split, commands_in(text))) == [
         [*start, "-e", "etcd_cluster_restore_until=14", "-e", "etcd_cluster_restore_keys=/orders/*"],
-        [*start, "-e", "etcd_cluster_restore_until=9", "-e", '{"etcd_cluster_restore_keys": ["/a", "/b/*"]}'],
+        [*accepting, "-e", "etcd_cluster_restore_until=9", "-e", '{"etcd_cluster_restore_keys": ["/a", "/b/*"]}'],
     ]
 
 
