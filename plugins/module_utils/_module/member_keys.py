@@ -120,7 +120,7 @@ def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
         unmatched, managers = select_keys(params["path"], params["patterns"], staging, params["revision"])
     if params["sha256"]:
         require_unchanged(params["path"], params["sha256"], params["path"])
-    warnings = list(_run_check(params, lambda: rules.check_patterns(unmatched, params["accept"])))
+    warnings = list(_run_check(params, lambda: rules.check_patterns(unmatched)))
     keyspace = Keyspace(pool, params["wait_timeout"])
     cluster = with_metrics(pool, keyspace.cluster)
     warnings += _run_check(params, lambda: rules.check_source(rules.SourceBackup(**params["source"]), cluster))

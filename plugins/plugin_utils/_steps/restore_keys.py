@@ -196,7 +196,7 @@ def _select_on_controller(step: Step, source: HostFile | None) -> Result:
                 unmatched, managers = select_keys(backup, patterns, selected, revision)
     except OSError as error:
         raise path_error(step.run.options["restore_from"], error) from error
-    require_accepted(step, check_patterns(unmatched, step.run.options["accept"]))
+    require_accepted(step, check_patterns(unmatched))
     return {"src": selected, "managers": managers}
 
 

@@ -140,7 +140,7 @@ def test_a_namespace_that_is_stuck_on_finalizers_is_rescued(site):
     command = first_command(site, backup)
     refused = run_in_shell(site, command, succeeds=False)
     assert "deletion_in_progress" in refused
-    consent = re.search(r"-e etcd_cluster_accept=\w+", refused)[0]
+    consent = re.search(r"-e etcd_cluster_accept=[\w,]+", refused)[0]
     run_after_restart(site, f"{command} {consent}")
     assert Namespace(site.api_server, "stuck").phase() == "Active"
     assert site.kubectl.uids(objects) == uids

@@ -170,17 +170,19 @@ def no_keys_selected(patterns: t.Sequence[str]) -> Refusal:
     )
 
 
-def check_patterns(unmatched: t.Sequence[str], accept: t.Sequence[str]) -> Refusal | None:
+def check_patterns(unmatched: t.Sequence[str]) -> Refusal | None:
     """Refuses a selection of which some patterns match no key, because the run would restore only a part of it."""
     if not unmatched:
         return None
-    accepted = ",".join([*accept, codes.UNMATCHED_PATTERN])
     return Refusal(
         codes.UNMATCHED_PATTERN,
         f"no key in the source matches {patterns_text(unmatched)}, so only a part of the selection would be restored",
-        "Correct or remove such a pattern. It must match the whole key, so end a prefix with *. If its keys did not "
-        "exist in that state, restore them from another one in a separate run. To restore only the keys of the other "
-        f"patterns, add -e etcd_cluster_accept={accepted}.",
+        advise(
+            "Correct or remove such a pattern. It must match the whole key, so end a prefix with *. If its keys did "
+            "not exist in that state, restore them from another one in a separate run. To restore only the keys of "
+            "the other patterns, use {}.",
+            terms.accept(codes.UNMATCHED_PATTERN),
+        ),
     )
 
 
