@@ -76,7 +76,8 @@ def test_a_repeated_run_ends_when_no_other_service_can_get_the_port_or_the_addre
 
 
 def test_without_an_api_server_the_wait_for_the_address_bitmap_fails_until_one_starts(site):
-    older_allocator = "--feature-gates=MultiCIDRServiceAllocator=false"
+    # Kubernetes 1.34 has locked this feature gate.
+    older_allocator = "--emulated-version=1.33 --feature-gates=MultiCIDRServiceAllocator=false"
     restart_api_server(site, older_allocator)
     # A cluster that has never had the newer allocator has none of its objects.
     for resource in ("servicecidrs", "ipaddresses"):

@@ -163,7 +163,7 @@ def test_the_rest_creates_no_empty_claim_in_place_of_an_omitted_one(site):
     for disk in disks:
         site.kubectl(f"""patch pv {disk} --type json -p '[{{"op": "remove", "path": "/spec/claimRef"}}]'""")
         create(site, "PersistentVolumeClaim", disk, spec={**claim, "volumeName": disk})
-        site.kubectl(f"wait pvc/{disk} --for=jsonpath={{.status.phase}}=Bound")
+        site.kubectl(f"wait pvc/{disk} --for=jsonpath={{.status.phase}}=Bound --timeout=120s")
     site.restart_manager()
 
     run_in_shell(site, commands_in(run_in_shell(site, command, succeeds=False))[0])
