@@ -64,7 +64,9 @@ def test_dependent_units_are_named_and_run_again_also_after_a_kill(tmp_path):
         plan = day_two.result_of(day_two.succeeds(cluster, "restore", "--check", **restore), "Plan the cluster changes")
         assert ["app.service" in plan["text"], "web.service" in plan["text"]] == [True, True]
         cluster.kill_after("Stop etcd", "restore", changed=True, **restore)
-        assert states(cluster, "etcd", "app", "web") == {"inactive"}
+        assert states(cluster, "app", "web") == {"inactive"}
+        # A restore kills etcd, so systemd calls the unit failed unless etcd has exited first.
+        assert states(cluster, "etcd") in ({"inactive"}, {"failed"})
         day_two.succeeds(cluster, "restore", **restore)
         assert states(cluster, "etcd", "app", "web") == {"active"}
         day_two.reconnect(cluster)
