@@ -16,7 +16,7 @@ from ..module_utils._core.backup.snapshots import Retention, Snapshot
 from ..module_utils._core.options import age_keys, converters, offsite_command
 from ..module_utils._core.refusals.advice import render_advice
 from ..module_utils._module.option_forms import InvalidOption, parse_options
-from ..module_utils._module.results import failure_result
+from ..module_utils._functions.failures import failure_result
 from ..module_utils._operations.backup.age import check_recipients, is_encrypted
 from ..module_utils._operations.backup.backups import (
     STAGING_NAME,

@@ -12,7 +12,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
 
-from ..module_utils._module.etcd_ca_info import ARGUMENTS, Result, read_cas
+from ..module_utils._functions.ca_info import ARGUMENTS, Result, read_cas
 from ..plugin_utils._secrecy import conceal_commands
 from ..plugin_utils._target import CONTROLLER_CONNECTION
 

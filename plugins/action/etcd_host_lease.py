@@ -11,7 +11,7 @@ from ansible.utils.display import Display
 
 from ..module_utils._core.deploy.run_lease import holder_from_dict, holder_to_dict, is_fresh
 from ..module_utils._core.refusals.refusal import RUN_IN_PROGRESS
-from ..module_utils._module.etcd_host_lease import OPTIONS
+from ..module_utils._functions.host_lease import OPTIONS
 from ..module_utils._module.option_forms import InvalidOption, parse_options
 from ..module_utils._operations.lease.controller import is_dead_local_run
 from ..plugin_utils._action import Action, Result

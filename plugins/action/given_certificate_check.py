@@ -9,9 +9,9 @@ import typing as t
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ..module_utils._module.etcd_certificate_check import CERTIFICATE
+from ..module_utils._functions.etcd_certificate_check import CERTIFICATE
 from ..module_utils._module.option_forms import InvalidOption, parse_options
-from ..module_utils._module.results import failure_result
+from ..module_utils._functions.failures import failure_result
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..plugin_utils._given_certificates import check_given
 

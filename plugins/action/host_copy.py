@@ -11,7 +11,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import copy
 
 from ..module_utils._core.state.sizes import size_text
-from ..module_utils._module.results import failure_result
+from ..module_utils._functions.failures import failure_result
 from ..module_utils._operations.backup.backups import STAGING_NAME
 from ..module_utils._operations.backup.verification import path_error
 from ..plugin_utils._progress import progress

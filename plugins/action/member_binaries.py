@@ -11,7 +11,7 @@ import typing as t
 from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals.refusal import BINARY_UNAVAILABLE, Refusal
 from ..module_utils._core.state.sizes import size_text
-from ..module_utils._module.member_binaries import OPTIONS
+from ..module_utils._functions.member_binaries import OPTIONS
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._progress import progress
 from ..plugin_utils._transfer import Transfer, at_link_speed

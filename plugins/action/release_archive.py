@@ -9,7 +9,7 @@ import typing as t
 from pathlib import Path
 
 from ..module_utils._core.state.sizes import size_text
-from ..module_utils._module.release_archive import OPTIONS, PARTIAL_SUFFIX
+from ..module_utils._functions.release_archive import OPTIONS, PARTIAL_SUFFIX
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._progress import progress
 

@@ -9,7 +9,7 @@ import pkgutil
 import typing as t
 
 from ..module_utils._client.errors import EtcdError
-from ..module_utils._module.results import failure_result
+from ..module_utils._functions.failures import failure_result
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..plugin_utils import _leases, _steps
 from ..plugin_utils._action import Action, Result

@@ -340,9 +340,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     CONNECTION,
     CONNECTION_TOGETHER,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_backup import stage_backup
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_backup import stage_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import KEEP_EMPTY, VERBATIM, EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:

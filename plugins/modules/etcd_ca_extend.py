@@ -74,7 +74,7 @@ not_after:
   sample: "2036-01-31T12:00:00Z"
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_ca_extend import ARGUMENTS, extend_ca
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_ca_extend import ARGUMENTS, extend_ca
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 
 

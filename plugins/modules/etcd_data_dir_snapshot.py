@@ -151,9 +151,9 @@ error:
     next_step: Install the etcd version that the member ran at that path.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_data_dir_snapshot import provide_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_data_dir_snapshot import provide_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:

@@ -204,10 +204,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     CONNECTION,
     CONNECTION_TOGETHER,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_defrag import defragment
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_defrag import defragment
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.maintenance import DISKS, LEASE
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.maintenance import DISKS, LEASE
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:

@@ -162,9 +162,9 @@ error:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_downgrade import ensure_downgrade
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_downgrade import ensure_downgrade
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:

@@ -134,9 +134,9 @@ error:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_leader import move_leadership
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_leader import move_leadership
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:

@@ -460,9 +460,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     CONNECTION_TOGETHER,
     WAIT,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_member import ensure_member
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_member import ensure_member
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import KEEP_EMPTY, EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:

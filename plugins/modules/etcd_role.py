@@ -175,12 +175,12 @@ error:
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION_TOGETHER
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_role import (
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_role import (
     ARGUMENTS,
     manage_role,
     option_problem,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:

@@ -336,12 +336,12 @@ refusal:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import VERBATIM, EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_snapshot_restore import (
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_snapshot_restore import (
     MIN_LEASE_TTL,
     REVISIONS_AHEAD,
     restore_member,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:

@@ -199,12 +199,12 @@ error:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_user import (
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_user import (
     ARGUMENTS,
     manage_user,
     option_problem,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:

@@ -13,7 +13,7 @@ from ..module_utils._core.records.options import Options
 from ..module_utils._core.role.install.addresses import is_tentative
 from ..module_utils._core.role.run.state import OPTIONS, PREFIX, Run
 from ..module_utils._core.role.tls.certificates import given_certificate_checks
-from ..module_utils._module.etcd_certificate_check import CERTIFICATE, check_files
+from ..module_utils._functions.etcd_certificate_check import CERTIFICATE, check_files
 
 
 def check_given_options(options: Options, loader: t.Any, templar: t.Any, task_vars: dict[str, t.Any]) -> None:

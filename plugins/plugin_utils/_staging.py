@@ -12,7 +12,7 @@ import os
 import typing as t
 
 from ..module_utils._core.state.sizes import size_text
-from ..module_utils._module.results import failure_result
+from ..module_utils._functions.failures import failure_result
 from ..module_utils._operations.backup.backups import STAGING_NAME
 from ..module_utils._operations.backup.disk_space import require_disk_space
 from ..module_utils._operations.cluster.exceptions import Refused

@@ -18,7 +18,7 @@ from ..module_utils._core.refusals.refusal import Refusal, combine_refusals
 from ..module_utils._core.role.run.group import connection, lost_vote_ids
 from ..module_utils._core.role.run.state import Run
 from ..module_utils._core.state.votes import LOST_VOTES_VARIABLE
-from ..module_utils._module.results import failure_result as error_result
+from ..module_utils._functions.failures import failure_result as error_result
 from ..module_utils._operations.backup.encrypted import Identity
 from . import _plaintext
 from ._action import Action, Result, show

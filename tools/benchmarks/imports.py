@@ -26,7 +26,7 @@ from .figures import Target
 ROOT = Path(__file__).resolve().parents[2]
 PACKAGE = "ansible_collections.quorum.etcd"
 MODULE_UTILS = Path("plugins/module_utils")
-ENTRY_MODULE = f"{PACKAGE}.plugins.module_utils._module.etcd_member"
+ENTRY_MODULE = f"{PACKAGE}.plugins.module_utils._functions.etcd_member"
 MIN_SAVING_MS = 2.0
 """The saving that justifies a function-level import: about 1% of a no-op task."""
 CHILD = """

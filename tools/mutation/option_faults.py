@@ -11,7 +11,7 @@ _UTILS = "plugins/module_utils"
 
 OPTION_FAULTS = (
     Fault(
-        f"{_UTILS}/_module/etcd_member.py",
+        f"{_UTILS}/_functions/etcd_member.py",
         "etcd_member swaps its two timeouts",
         'wait_timeout=params["wait_timeout"],\n            stall_timeout=params["stall_timeout"],',
         'wait_timeout=params["stall_timeout"],\n            stall_timeout=params["wait_timeout"],',

@@ -10,12 +10,12 @@ import typing as t
 
 from ansible.module_utils.common.parameters import AnsibleFallbackNotFound
 
-from .._client.auth.password_file import root_login
-from .._client.endpoint import Connection
 from .._client.net.addresses import InvalidEndpoint
 from .._core.refusals.refusal import ACCEPTABLE
-from .._core.state.votes import LOST_VOTES_VARIABLE
 from .etcd_module import KEEP_EMPTY
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
 
 
 def value_from_environment(variable: str) -> str:
@@ -150,28 +150,19 @@ def range_problem(params: t.Mapping[str, t.Any]) -> str:
     return ""
 
 
-def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
-    """Returns the connection that a task's parameters describe. Raises EtcdError and InvalidEndpoint."""
-    options: dict[str, t.Any] = {name: params.get(name) for name in CONNECTION}
-    options["endpoints"] = tuple(url.strip() for url in options["endpoints"] if url.strip())
-    if not options["endpoints"]:
-        raise InvalidEndpoint("endpoints is empty: list at least one client URL, such as http://127.0.0.1:2379")
-    if not options["username"]:
-        options["username"] = None
-        options["password"] = None
-    password_file = options.pop("root_password_file")
-    if password_file and not options["username"]:
-        options.update(root_login(password_file))
+def connection_options(params: t.Mapping[str, t.Any]) -> ConnectionOptions:
+    """Returns a task's connection options, with the TLS that etcdctl's variables ask for. Raises InvalidEndpoint."""
+    options = t.cast("ConnectionOptions", {name: params[name] for name in CONNECTION})
     if _uses_etcdctl_variables():
         from .etcdctl_variables import endpoint_problem, requires_tls  # pylint: disable=import-outside-toplevel
 
-        problem = endpoint_problem(os.environ, options["endpoints"])
+        endpoints = [url.strip() for url in options["endpoints"] if url.strip()]
+        problem = endpoint_problem(os.environ, endpoints)
         if problem:
             raise InvalidEndpoint(problem)
         if requires_tls(os.environ):
-            options["endpoints"] = tuple(url if "://" in url else f"https://{url}" for url in options["endpoints"])
-    lost_vote_ids = tuple(int(member_id, 16) for member_id in os.environ.get(LOST_VOTES_VARIABLE, "").split())
-    return Connection(**options, lost_vote_ids=lost_vote_ids)
+            options["endpoints"] = [url if "://" in url else f"https://{url}" for url in endpoints]
+    return options
 
 
 def environment_warnings(params: t.Mapping[str, t.Any]) -> list[str]:

@@ -17,7 +17,7 @@ from ...module_utils._core.role.install import jobs
 from ...module_utils._core.role.protection.marker import marker_path
 from ...module_utils._core.role.run.group import query_host
 from ...module_utils._core.role.run.state import Run
-from ...module_utils._module.certificate_plan import plan_for_hosts
+from ...module_utils._functions.certificate_plan import plan_for_hosts
 from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.service.staged_files import previous_path, staged_path
 from .._action import Result

@@ -18,7 +18,7 @@ from ...module_utils._core.role.run.operations import Guard
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
 from ...module_utils._core.tls.trust import Chain
-from ...module_utils._module.certificate_plan import read_chain
+from ...module_utils._functions.certificate_plan import read_chain
 from ...module_utils._operations.host.history import HISTORY
 from .._action import Result
 from .._scope import QUERY_HOST, reads

@@ -22,6 +22,8 @@ from urllib.parse import urlsplit
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.runner import Function, run_function
 
 from etcd_testbed import Cluster, Member, waiting
 
@@ -112,6 +114,15 @@ def run_main(module: str, arguments: dict[str, Any], check_mode: bool = False) -
     errors = [error for check in RESULT_CHECKS for error in check(module, result)]
     assert not errors, (module, errors, result)
     return Run(result, seconds, "\n".join(warned))
+
+
+def call_function(function: Function, check_mode: bool = False, context: str = MODULE, **arguments: Any) -> Run:
+    """Runs a function of `_functions` as the role does, through JSON, and fails if it crashes. Paths become text."""
+    given = json.loads(json.dumps(arguments, default=os.fspath))
+    began = time.monotonic()
+    result = json.loads(json.dumps(run_function(function, given, check_mode, context)))
+    assert "error" not in result or "traceback" not in result, result["traceback"]
+    return Run(result, time.monotonic() - began, "\n".join(result.pop("warnings", ())))
 
 
 def ensure(cluster: Cluster | None, host: Member | None = None, check_mode: bool = False, **options: Any) -> Run:

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_changes import Transaction
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_snapshot_restore import (
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_snapshot_restore import (
     MIN_LEASE_TTL,
     restore_member,
 )

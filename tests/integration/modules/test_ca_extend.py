@@ -13,7 +13,7 @@ from cryptography import x509
 
 from tests.integration.modules.driver import run_main
 from tests.support.private_cas import reissue_expiring_in
-from tests.unit.plugins.module_utils._module.test_certificate_plan import found, pem, plan, refusal
+from tests.unit.plugins.module_utils._functions.test_certificate_plan import found, pem, plan, refusal
 
 
 def write_expired(ca, folder):

@@ -16,7 +16,7 @@ import subprocess
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member as Listed
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_data_dir_info import describe_data_dir
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_data_dir_info import describe_data_dir
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 
 from etcd_testbed import Cluster, Member, releases, waiting

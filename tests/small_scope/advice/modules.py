@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module import (
     etcd_cluster_plan,
     etcd_recovery_plan,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure_result
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.failures import failure_result
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.admin.deployment import Decision
 
 from . import reports

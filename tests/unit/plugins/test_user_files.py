@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recipient
     parse_recipients,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki import pem, tls_files
-from ansible_collections.quorum.etcd.plugins.module_utils._module.release_archive import Release
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.release_archive import Release
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls.ca_directory import observe_ca_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls.issuing import Signer
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext, _sibling_inventories

@@ -18,12 +18,6 @@ PLAYBOOK = "playbook"
 FOREIGN = "foreign"
 CONTEXTS = (MODULE, PLAYBOOK, FOREIGN)
 
-# The environment variable in which the role's actions pass the context to a module.
-CONTEXT_VARIABLE = "QUORUM_ETCD_CONTEXT"
-# Set if the role only asks what a module would do. The warnings of its plan would be about a change that is not made.
-PROBE_VARIABLE = "QUORUM_ETCD_PROBE"
-# Set if further membership changes of the same plan follow the module's.
-INTERIM_VARIABLE = "QUORUM_ETCD_INTERIM"
 # The private key beside `next_step` in the results that the role gets.
 REMEDIES = "_remedies"
 

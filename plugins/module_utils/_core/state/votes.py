@@ -13,9 +13,6 @@ import typing as t
 
 from .model import Cluster, RaftMetrics
 
-# The role passes what the databases show to its modules in this environment variable, as hexadecimal member IDs.
-LOST_VOTES_VARIABLE = "QUORUM_ETCD_LOST_VOTES"
-
 # Before 3.6, `etcd_server_is_learner` ignores a promotion that arrives in a snapshot (etcd issue 17175).
 _METRIC_VERSIONS = ("3.6.",)
 # 3.7 takes the voters from the member list when it starts, and leaves `confState` in the database outdated.

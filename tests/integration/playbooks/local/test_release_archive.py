@@ -11,7 +11,7 @@ import tarfile
 
 import pytest
 import yaml
-from ansible_collections.quorum.etcd.plugins.module_utils._module.release_archive import MirrorError, Release
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.release_archive import MirrorError, Release
 
 from tests.integration.modules.driver import run_main
 from tests.support.ansible_playbook import run

@@ -6,7 +6,7 @@
 from unittest import mock
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import EACH_HOST, reads
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call, Step
 

@@ -34,7 +34,7 @@ def run_task(module, check_mode=False, **options):
     """Runs a module in this process. Options may contain paths, and those that are None are left out."""
     given = {name: value for name, value in options.items() if value is not None}
     result = run_main(module, json.loads(json.dumps(given, default=os.fspath)), check_mode)
-    assert "internal module error" not in result.json.get("msg", ""), result
+    assert "internal error" not in result.json.get("msg", ""), result
     return result
 
 
@@ -76,7 +76,7 @@ def fake_commands(monkeypatch, run):
 
 
 def fake_cluster(monkeypatch, module):
-    """Connects a file of `_module` to three scripted members, and returns them."""
+    """Connects a file of `_functions` to three scripted members, and returns them."""
     cluster = ScriptedCluster(3)
     # The snapshot of an older version is followed by an HTTP request for v2 keys.
     cluster.version = "3.6.9"

@@ -18,7 +18,7 @@ from ansible.module_utils.basic import AnsibleModule
 from tests.integration.modules.driver import run_main
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, ScriptedPool, client_url
 
-IMPLEMENTATIONS = "ansible_collections.quorum.etcd.plugins.module_utils._module"
+IMPLEMENTATIONS = "ansible_collections.quorum.etcd.plugins.module_utils._functions"
 
 
 def cluster_of(voters, learners=0, **attributes):

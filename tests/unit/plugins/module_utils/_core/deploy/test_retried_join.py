@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     InitialClusterConfig,
     Overrides,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_cluster_plan import host_of
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.cluster_plan import host_of
 
 from tests.small_scope.advice import reports
 from tests.small_scope.advice.states import HEALTHY, LEARNER, STOPPED, UNSTARTED, Node, State

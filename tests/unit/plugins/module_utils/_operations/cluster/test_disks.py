@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice 
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import login_unavailable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth, EndpointMetrics
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure_result
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.failures import failure_result
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.disks import (
     explain_login_refusal,
     with_slow_disks,

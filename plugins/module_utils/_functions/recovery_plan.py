@@ -1,0 +1,114 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""etcd_recovery_plan: plans the recovery from quorum loss, based on the data that remains on the hosts."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import replace
+
+from .._core.backup.later_writes import KnownState
+from .._core.backup.recovery import NOTHING, Consent
+from .._core.backup.survivors import SurvivingData
+from .._core.state.data_directory import DataDirectory, Replay
+from .._core.state.model import Member
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.restore.recovery import observe_and_plan_recovery
+from .connection import connection_of
+from .results import Result
+
+_NUMERIC_FIELDS = ("commit_index", "database_term", "last_index", "last_term", "consistent_index", "revision")
+
+HOSTS: dict[str, dict[str, t.Any]] = {
+    "name": {"type": "str", "required": True},
+    "running": {"type": "bool", "required": True},
+    "state": {
+        "type": "str",
+        "choices": ["absent", "empty", "data", "incomplete", "staged", "unreadable"],
+        "required": True,
+    },
+    "directory": {"type": "dict", "required": True},
+}
+
+
+def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
+    """Plans how to restore quorum. Raises Refused, EtcdError, InvalidEndpoint."""
+    hosts = [_parse_host(host_data) for host_data in params["hosts"]]
+    connection = connection_of(params)
+    # Includes the members on unreachable hosts, which may still be running.
+    recorded_urls = _recorded_client_urls([host.directory for host in hosts])
+    accept = frozenset(params["accept"])
+    consent = Consent(params["survivor"] or "", accept, params["database_only"], params["cluster_name"] or "")
+    known = [KnownState(**fields) for fields in params["known_states"]]
+    with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *recorded_urls))) as pool:
+        recovery, text = observe_and_plan_recovery(pool, hosts, params["unreachable"], consent, known=known)
+    survivor = recovery.survivor
+    return {
+        "changed": recovery.action != NOTHING,
+        "action": recovery.action,
+        "survivor": survivor.name if survivor else None,
+        "database_only": bool(survivor and survivor.has_database_only),
+        "text": text,
+        "diff": {"prepared": text},
+        "warnings": list(recovery.warnings),
+    }
+
+
+def _recorded_client_urls(directories: t.Sequence[DataDirectory]) -> list[str]:
+    """Returns the client URLs of the members in each Raft log, then of those stored in damaged data directories."""
+    members: list[Member] = []
+    for directory in directories:
+        members += directory.members_at_last_index or ()
+    for directory in directories:
+        if directory.damaged:
+            members += directory.stored_members or ()
+    urls: list[str] = []
+    for member in members:
+        urls += member.client_urls
+    return urls
+
+
+def _parse_host(host: t.Mapping[str, t.Any]) -> SurvivingData:
+    """Parses a host from the results of etcd_host_info and etcd_data_dir_info."""
+    directory = host["directory"]
+    return SurvivingData(
+        name=host["name"],
+        is_running=host["running"],
+        is_vacant=host["state"] in ("absent", "empty"),
+        directory=DataDirectory(
+            cluster_id=_parse_hex_id(directory.get("cluster_id")),
+            member_id=_parse_hex_id(directory.get("member_id")),
+            members=_parse_members(directory.get("members")),
+            members_at_last_index=_parse_members(directory.get("members_at_last_index")),
+            stored_members=_parse_members(directory.get("stored_members")),
+            storage_version=directory.get("storage_version"),
+            database_readable=bool(directory.get("database_readable")),
+            torn=directory.get("torn") or "",
+            v2_keys=tuple(directory.get("v2_keys") or ()),
+            damaged=tuple(directory.get("damaged") or ()),
+            replay=Replay(**directory["replay"]) if directory.get("replay") else None,
+            **{name: directory.get(name) for name in _NUMERIC_FIELDS},
+        ),
+    )
+
+
+def _parse_hex_id(text: str | None) -> int | None:
+    if text:
+        return int(text, 16)
+    return None
+
+
+def _parse_members(members: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, ...] | None:
+    if members is None:
+        return None
+    return tuple(
+        Member(
+            int(member["id"], 16),
+            member["name"],
+            tuple(member["peer_urls"]),
+            tuple(member["client_urls"]),
+            member["is_learner"],
+        )
+        for member in members
+    )

@@ -1,0 +1,253 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""client_files on real files, with commands that record their calls."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import time
+
+import pytest
+import trustme
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._module import client_files
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.client_files import OPTIONS, deliver_client_files
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.clients import access, delivery, history
+
+from tests.support.checkouts import make_checkout, staged_files
+from tests.unit.plugins.module_utils._module.host_tasks import fake_commands, fake_function, run_task
+
+FILES = {"client.env": "one\n", "ca.crt": "bundle\n"}
+CHANGED = {**FILES, "client.env": "two\n"}
+
+
+@pytest.fixture(autouse=True)
+def without_systemd(monkeypatch):
+    fake_commands(monkeypatch, lambda _command: (127, "", ""))
+
+
+class Host:
+    """The reload succeeds unless the file `broken` exists, and the client is healthy unless `sick` does."""
+
+    def __init__(self, folder):
+        self.folder, self.dest = folder, folder / "client"
+
+    def deliver(self, files=FILES, check_mode=False, **options):
+        params = {name: option.get("default") for name, option in OPTIONS.items()}
+        params.update(
+            dest=str(self.dest),
+            owner=str(os.getuid()),
+            files=files,
+            reload_command=["sh", "-c", 'cd "$0" && test ! -e broken && echo >> reloads', str(self.folder)],
+            health_command=["test", "!", "-e", str(self.folder / "sick")],
+            wait_timeout=1,
+        )
+        return deliver_client_files({**params, **options}, check_mode)
+
+    def fails(self, *arguments, **options):
+        with pytest.raises(EtcdError) as raised:
+            self.deliver(*arguments, **options)
+        return raised.value.code
+
+    @property
+    def reloads(self):
+        log = self.folder / "reloads"
+        return len(log.read_text()) if log.exists() else 0
+
+
+@pytest.fixture
+def host(tmp_path):
+    return Host(tmp_path)
+
+
+@pytest.mark.option("dest", "files", "live_files", "reload_command", "check_mode")
+def test_only_a_change_reloads_the_client(host):
+    assert host.deliver(check_mode=True)["changed"]
+    assert not host.dest.exists()
+    results = [host.deliver(), host.deliver(), host.deliver(CHANGED), host.deliver(live_files=["client.env"])]
+    assert [(one["changed"], one["reloaded"]) for one in results] == [
+        (True, True),
+        (False, False),
+        (True, True),
+        (True, False),
+    ]
+    assert (host.reloads, sorted(path.name for path in host.dest.iterdir())) == (2, ["ca.crt", "client.env"])
+
+
+@pytest.mark.option("force_reload")
+def test_a_reload_can_be_forced(host):
+    host.deliver()
+    assert (host.deliver(force_reload=True)["changed"], host.reloads) == (True, 2)
+
+
+@pytest.mark.option("processes")
+@pytest.mark.parametrize("family", [socket.AF_INET, socket.AF_INET6])
+def test_a_connected_process_has_the_endpoints_of_its_start(host, monkeypatch, family):
+    monkeypatch.setattr(history, "DIRECTORY", str(host.folder / "run"))
+    wanted = {"type": "generic", "endpoints": [], "seconds": 0.05}
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        server.settimeout(60)
+        port = server.getsockname()[1]
+        address, peer = f"127.0.0.1:{port}", ("127.0.0.1" if family == socket.AF_INET else "::ffff:127.0.0.1", port)
+
+        def processes(scheme):
+            found = host.deliver({"client.env": f'ETCDCTL_ENDPOINTS="{scheme}://{address}"\n'}, processes=wanted)
+            return [(one["pid"], one["endpoints"], one["connected"]) for one in found["processes"]]
+
+        assert processes("http") == []
+        script = f"import socket; s = socket.socket({int(family)}); s.connect({peer}); s.recv(1)"
+        with subprocess.Popen([sys.executable, "-c", script]) as client, server.accept()[0]:
+            # Start times have the resolution of a clock tick.
+            time.sleep(0.05)
+            assert processes("https") == processes("https") == [(client.pid, [f"http://{address}"], [address])]
+            shutil.rmtree(history.DIRECTORY)
+            assert processes("https") == [(client.pid, [], [address])]
+
+
+@pytest.mark.option("secrets")
+def test_an_existing_directory_is_left_as_it_is(host):
+    host.dest.mkdir(0o750)
+    (host.dest / "other").touch()
+    result = host.deliver(secrets={"client.key": "PRIVATE"})
+    modes = [path.stat().st_mode & 0o777 for path in (host.dest, host.dest / "client.key")]
+    assert (modes, (host.dest / "other").exists(), "PRIVATE" in str(result)) == ([0o750, 0o600], True, False)
+
+
+@pytest.mark.option("manifest", "flags")
+def test_a_diff_shows_neither_a_former_secret_nor_the_rest_of_a_manifest(host):
+    host.deliver({}, secrets={"client.env": "PRIVATE"})
+    manifest = host.folder / "pod.yaml"
+    manifest.write_text("- --token=PRIVATE\n- --etcd-servers=https://old:1\n")
+    result = host.deliver(check_mode=True, manifest=str(manifest), flags={"etcd-servers": "https://new:1"})
+    assert [word in str(result["diff"]) for word in ("PRIVATE", "https://old:1", "https://new:1")] == [
+        False,
+        True,
+        True,
+    ]
+
+
+@pytest.mark.option("health_command")
+@pytest.mark.parametrize("fault", ["broken", "sick"])
+def test_a_failed_reload_is_repeated(host, fault):
+    host.deliver()
+    (host.folder / fault).touch()
+    assert host.fails(CHANGED) == host.fails(CHANGED) == "restart_failed"
+    assert host.deliver(CHANGED, check_mode=True)["interrupted"]
+    (host.folder / fault).unlink()
+    assert [host.deliver(CHANGED)["reloaded"] for _run in range(2)] == [True, False]
+
+
+def test_the_first_files_may_precede_the_client(host):
+    (host.folder / "broken").touch()
+    (host.folder / "sick").touch()
+    assert host.deliver()["warnings"]
+    assert not host.deliver()["changed"]
+
+
+def test_a_running_client_must_survive_its_first_files(host):
+    (host.folder / "broken").touch()
+    assert host.fails() == "restart_failed"
+
+
+def test_a_running_client_that_its_first_reload_broke_keeps_failing(host):
+    breaks = ["touch", str(host.folder / "sick")]
+    assert host.fails(reload_command=breaks) == host.fails(reload_command=breaks) == "restart_failed"
+
+
+@pytest.mark.option("owner")
+@pytest.mark.parametrize("options", [{"owner": "no-such-user"}, {"files": {"../a": ""}}, {"dest": "/dev/null/a"}])
+def test_bad_input_changes_nothing(host, options):
+    assert (host.fails(**options), list(host.folder.iterdir())) == ("preflight_failed", [])
+
+
+def test_a_pod_that_is_not_installed_yet_is_not_reloaded(host):
+    manifest = host.folder / "pod.yaml"
+    options = {"manifest": str(manifest), "flags": {"etcd-servers": "https://a:1"}, "reload_command": []}
+    assert not host.deliver(**options)["reloaded"]
+    manifest.write_text("kind: Pod\n")
+    assert host.fails(CHANGED, **options) == "preflight_failed"
+    assert (host.dest / "client.env").read_text() == FILES["client.env"]
+
+
+@pytest.mark.option("certificate")
+def test_the_certificate_must_fit_its_key_ca_and_name(host):
+    old, new = trustme.CA(), trustme.CA()
+    leaf, bundles = old.issue_cert("app", common_name="app"), [ca.cert_pem.bytes().decode() for ca in (old, new)]
+    host.deliver({"ca.crt": bundles[0], "client.crt": leaf.cert_chain_pems[0].bytes().decode()})
+    leaf.private_key_pem.write_to_path(host.dest / "client.key")
+
+    def inspect(bundle=bundles[0], **wanted):
+        required = {"ca": bundles[0], "common_name": "app", "renew_before_days": 1, "accepted_by": [], **wanted}
+        result = host.deliver({"ca.crt": bundle}, check_mode=True, certificate=required)
+        assert result["can_wait"] == (list(wanted) == ["renew_before_days"])
+        return bool(result["due"]), result["loses_trust"]
+
+    assert inspect() == inspect("".join(bundles)) == inspect(common_name=None) == (False, False)
+    assert inspect(common_name="", renew_before_days=10**6) == (True, False)
+    assert inspect(common_name="") == inspect(ca=bundles[1]) == inspect(renew_before_days=10**6) == (True, False)
+    assert inspect(bundles[1]) == (False, True)
+    shutil.copy(host.dest / "client.crt", host.dest / "client.key")
+    assert inspect() == (True, False)
+
+
+@pytest.mark.option("request_reload")
+@pytest.mark.parametrize(("check_mode", "reloads"), [(False, 2), (True, 1)])
+def test_a_requested_reload_happens_in_the_next_run(host, check_mode, reloads):
+    host.deliver()
+    assert host.deliver(CHANGED, check_mode, request_reload=True)["changed"]
+    assert (host.reloads, (host.dest / "client.env").read_text()) == (1, FILES["client.env"])
+    host.deliver()
+    assert host.reloads == reloads
+
+
+@pytest.mark.option("wait_timeout")
+def test_the_reload_has_the_wait_timeout(host, monkeypatch):
+    commands = fake_function(monkeypatch, delivery, "run_user_command")
+    run_task(
+        "client_files", dest=host.dest, owner=str(os.getuid()), files=FILES, reload_command=["reload"], wait_timeout=9
+    )
+    assert [(list(command.arguments), command.seconds) for command in commands] == [(["reload"], 9)]
+
+
+@pytest.mark.option("access", "request_timeout")
+def test_access_is_tested_with_the_login_and_the_prefixes(host, monkeypatch):
+    reads = fake_function(monkeypatch, access, "access_problem", "denied")
+    wanted = {"endpoints": ["http://127.0.0.1:1"], "prefixes": ["/app/"], "login": "app:4711"}
+    assert not run_task("client_files", dest=host.dest, access=wanted)["access_problem"]
+    host.deliver()
+    assert run_task("client_files", dest=host.dest, access=wanted, request_timeout=7)["access_problem"] == "denied"
+    (read,) = reads
+    assert {"endpoints": read.urls, "prefixes": read.prefixes, "login": read.login} == wanted
+    assert (read.directory, read.timeout) == (str(host.dest), 7)
+
+
+def test_the_handshake_is_tested_at_the_given_urls(host, monkeypatch):
+    handshakes = fake_function(monkeypatch, client_files, "handshake_problem", "rejected")
+    urls = ["https://127.0.0.1:1"]
+    result = run_task("client_files", dest=host.dest, certificate={"accepted_by": urls}, request_timeout=7)
+    assert (result["tls_problem"], [(call.urls, call.timeout) for call in handshakes]) == ("rejected", [(urls, 7)])
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_the_history_is_saved_before_and_after_the_files_change(host, monkeypatch, fails):
+    saved = []
+    monkeypatch.setattr(history, "DIRECTORY", str(host.folder / "run"))
+    monkeypatch.setattr(history.History, "save", lambda _history: saved.append((host.dest / "client.env").read_text()))
+    host.deliver()
+    if fails:
+        (host.folder / "broken").touch()
+    deliver_files = host.fails if fails else host.deliver
+    deliver_files(CHANGED, processes={"type": "generic", "endpoints": [], "seconds": 0})
+    assert saved == [FILES["client.env"], CHANGED["client.env"]]
+
+
+def test_git_stages_neither_the_key_nor_the_password(tmp_path):
+    host = Host(make_checkout(tmp_path))
+    host.deliver({"ca.crt": "bundle"}, secrets={"client.env": "password", "etcd3.yml": "password"}, reload_command=[])
+    (host.dest / "client.key").touch()
+    assert staged_files(tmp_path) == ["client/.gitignore", "client/ca.crt"]
