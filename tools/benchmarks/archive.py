@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import json
 import os
@@ -16,15 +17,17 @@ import sys
 import time
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program as job_program
+from ansible_collections.quorum.etcd.plugins.plugin_utils._bundle import job_program
 
 from etcd_testbed import Cluster, releases
 from etcd_testbed.session import current
 from tests.support.age_keys import new_key
 from tests.support.archives import ArchivingHost, archived_option, collect_for
+from tests.support.log_sources import log_source
 
 from . import snapshot
 from .figures import Target, print_targets
+from .functions import measure_function
 from .increments import write_increments
 
 INTERVAL = 60
@@ -34,13 +37,6 @@ LARGE_MIB = 512
 COUNTS = (144, 1440)
 # That of the shortest interval.
 WRITES_PER_INCREMENT = 500
-_MODULE = "ansible_collections.quorum.etcd.plugins.modules.member_replay"
-# A process inherits the peak memory of its parent, so a small one starts the replay.
-_MEASURED = """
-import resource, subprocess, sys
-subprocess.run(sys.argv[1:], check=True, stdout=sys.stderr)
-print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)
-"""
 
 
 def measure(rounds: int) -> list[Target]:
@@ -52,7 +48,7 @@ def measure(rounds: int) -> list[Target]:
 def _archiving(rounds: int) -> list[Target]:
     folder = current().new_directory()
     program = folder / "archive.pyz"
-    program.write_bytes(job_program())
+    program.write_bytes(base64.b64decode(job_program()))
     recipients = [new_key(folder / "identity.txt").recipient]
     pieces = LARGE_MIB * snapshot.MIB // snapshot.PIECE
     with Cluster(
@@ -118,26 +114,19 @@ def _replay(count: int) -> tuple[float, float]:
     began = time.monotonic()
     archive = collect_for(backup, folder / "bundle", identity=key.identity)
     arguments = {
-        "state": "applied",
-        "data_dir": str(folder / "absent"),
-        "uses_wal": False,
-        "archived": archived_option(archive, folder / "bundle"),
+        "log": log_source(folder / "absent", uses_wal=False, archived=archived_option(archive, folder / "bundle")),
         "last_index": archive["last_index"],
         "path": str(backup),
         "sha256": json.loads((host.backups / f"{backup.name}.json").read_text())["sha256"],
         "staging": str(result),
         "program": str(release.etcd),
     }
-    command = [sys.executable, "-c", _MEASURED, sys.executable, "-m", _MODULE]
-    done = subprocess.run(
-        command, input=json.dumps({"ANSIBLE_MODULE_ARGS": arguments}), capture_output=True, text=True, check=False
-    )
+    run = measure_function("member_replay.apply", with_children=True, **arguments)
     seconds = time.monotonic() - began
     status = [release.etcd.with_name("etcdutl"), "snapshot", "status", "--write-out=json", result]
-    if done.returncode or json.loads(subprocess.check_output(list(map(str, status))))["revision"] != revision:
-        raise RuntimeError(f"the replay has not reached revision {revision}: {done.stderr}")
-    if json.loads(done.stderr)["verified_index"] != archive["last_index"]:
-        raise RuntimeError(f"the replay is not verified: {done.stderr}")
-    mebibytes = int(done.stdout) / 1024
-    print(f"{count} increments: {seconds:.1f} s, {mebibytes:.0f} MiB", flush=True)
-    return seconds, mebibytes
+    if json.loads(subprocess.check_output(list(map(str, status))))["revision"] != revision:
+        raise RuntimeError(f"the replay has not reached revision {revision}")
+    if run.result["verified_index"] != archive["last_index"]:
+        raise RuntimeError(f"the replay is not verified: {run.result}")
+    print(f"{count} increments: {seconds:.1f} s, {run.mebibytes:.0f} MiB", flush=True)
+    return seconds, run.mebibytes

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures how a module's time and memory grow with the WAL, and with the number of restored keys."""
+"""Measures how a function's time and memory grow with the WAL, and with the number of restored keys."""
 
 from __future__ import annotations
 
@@ -16,10 +16,12 @@ from typing import Any, NamedTuple
 
 from etcd_testbed import Cluster, releases
 from etcd_testbed.gateway import Gateway, encoded
+from tests.support.log_sources import log_source
 from tests.support.peak_memory import ROOT, Measured, run_measured
 
 from .backup_site import VALUE, delete_prefix, put_later_keys
 from .figures import Target
+from .functions import measure_function
 from .restore import KEYS_PER_TRANSACTION, TIMEOUT, VERSION
 
 COUNTS = (10_000, 100_000)
@@ -28,7 +30,7 @@ MAX_GROWTH = 12
 MAX_MEMORY_RATIO = 1.2
 PREFIX = "/selected/"
 WAL_METHOD = """
-WAL:    member_replay alone, beside one member on loopback without fsync, after
+WAL:    the function alone, beside one member on loopback without fsync, after
         puts of 1 KiB to new keys. The search must count every put, and the
         result of the replay must have the member's revision."""
 KEYS_METHOD = """
@@ -55,11 +57,11 @@ def of_the_wal(rounds: int) -> list[Target]:
         for written, count in itertools.pairwise((0, *COUNTS)):
             put_later_keys(member.client_url, range(written, count))
             status = member.gateway.status(TIMEOUT)
-            log = {"data_dir": str(member.data_dir), "path": backup["path"], "last_index": status["index"]}
+            log = {"log": log_source(member.data_dir), "path": backup["path"], "last_index": status["index"]}
             for _round in range(rounds):
-                run = _run("member_replay", state="searched", committed=status["index"], patterns=["*"], **log)
+                run = measure_function("member_replay_search.search", committed=status["index"], patterns=["*"], **log)
                 searches[count].append(Sample(run.seconds, run.mebibytes, run.result["found"]["write_count"] == count))
-                run = _run("member_replay", state="applied", **replay, **log)
+                run = measure_function("member_replay.apply", **replay, **log)
                 replayed = _run("etcd_snapshot", state="verified", dest=str(staging)).result["snapshot"]
                 replays[count].append(Sample(run.seconds, run.mebibytes, replayed["revision"] == status["revision"]))
                 staging.unlink()
@@ -84,7 +86,7 @@ def report(name: str, unit: str, small: Sequence[Sample], large: Sequence[Sample
         print(f"{name} of {count} {unit}: {seconds[-1]:.1f} s, {memory[-1]:.0f} MiB", flush=True)
     return [
         Target(f"{name}, ten times the {unit}: time", MAX_GROWTH, seconds[1] / seconds[0], "times"),
-        Target(f"{name}, ten times the {unit}: module memory", MAX_MEMORY_RATIO, memory[1] / memory[0], "times"),
+        Target(f"{name}, ten times the {unit}: function memory", MAX_MEMORY_RATIO, memory[1] / memory[0], "times"),
         Target(f"{name}: wrong results", 0, sum(not sample.is_correct for sample in (*small, *large)), "runs"),
     ]
 
@@ -104,8 +106,8 @@ def _restore_keys(count: int) -> Sample:
         }
         selection = {"path": backup["path"], "sha256": backup["sha256"], "patterns": [f"{PREFIX}*"], "source": source}
         file = str(directory / "planned")
-        plan = _run("member_keys", state="planned", staging=file, **selection, **cluster.connection)
-        write = _run("member_keys", state="written", path=file, **cluster.connection)
+        plan = measure_function("member_keys.plan", connection=cluster.connection, staging=file, **selection)
+        write = measure_function("member_keys.write", connection=cluster.connection, path=file)
         print(
             f"{count} keys: select and plan {plan.seconds:.1f} s, {plan.mebibytes:.0f} MiB; "
             f"write {write.seconds:.1f} s, {write.mebibytes:.0f} MiB",

@@ -15,11 +15,11 @@ from pathlib import Path
 from etcd_testbed import releases
 from etcd_testbed.gateway import Gateway
 from etcd_testbed.session import current
-from tests.support.peak_memory import ROOT, run_measured
 
 from . import plain_restore, restore, role, undo
 from .backup_site import Site, delete_prefix, put_later_keys
 from .figures import Target
+from .functions import measure_function
 from .growth import MAX_MEMORY_RATIO
 from .timing import Timing
 
@@ -107,7 +107,7 @@ def _first_command(listing: Timing) -> dict[str, str]:
 
 
 def _search_memory(snapshot: Path) -> float:
-    run = run_measured(ROOT / "plugins" / "modules" / "member_keys.py", {"state": "searched", "path": str(snapshot)})
+    run = measure_function("member_keys.search", path=str(snapshot))
     print(f"search of {snapshot.stat().st_size / restore.MIB:.0f} MiB: {run.seconds:.1f} s, {run.mebibytes:.0f} MiB")
     return run.mebibytes
 

@@ -1,27 +1,26 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_keys: saves and searches the history of the keys, and copies selected keys into the running cluster."""
+"""Saves and searches the history of the keys, and copies selected keys into the running cluster."""
 
 from __future__ import annotations
 
+import contextlib
 import os
 import typing as t
-
-from ansible.module_utils.basic import AnsibleModule
 
 from .._client.errors import EtcdError
 from .._core.backup.snapshots import Snapshot
 from .._core.keys import restore as rules
+from .._core.records.keys import WrittenKeys
 from .._core.refusals.refusal import KEYS_DIFFER, Check, Refusal, run_checks
 from .._operations.backup.snapshot import take_snapshot
 from .._operations.backup.snapshot_records import snapshot_data
-from .._operations.backup.staging import give_to_owner, make_room, remove_abandoned
+from .._operations.backup.staging import give_to_owner, remove_abandoned
 from .._operations.backup.verification import path_error, require_unchanged
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.unauthenticated import with_metrics
-from .._operations.cluster.waiting import Clock
 from .._operations.keys.conflicts import ConflictSearch
 from .._operations.keys.history import search_history
 from .._operations.keys.keyspace import Keyspace
@@ -36,148 +35,176 @@ from .._operations.keys.recheck import (
 from .._operations.keys.restore import Writer, plan_writes
 from .._operations.keys.selection import select_keys
 from .._operations.keys.spool import read_records, read_writes
-from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, connection_of
-from .results import Result, failure_result, run_module
+from .connection import connection_of
+from .failures import failure_result
+from .results import Outcome
 
-Params = t.Mapping[str, t.Any]
-
-
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "required": True, "choices": ["saved", "searched", "planned", "written"]},
-            "path": {"type": "path"},
-            "sha256": {"type": "str"},
-            "patterns": {"type": "list", "elements": "str"},
-            "revision": {"type": "int"},
-            "source": {"type": "dict"},
-            "managers": {"type": "dict", "default": {}},
-            "quota": {"type": "int", "default": 0},
-            "backup_revision": {"type": "int"},
-            "wait_timeout": {"type": "float", "default": 120.0},
-            "stall_timeout": {"type": "float", "default": 60.0},
-            "src": {"type": "path"},
-            "dest": {"type": "path"},
-            "keep_staged": {"type": "bool", "default": False},
-            "staging": {"type": "path"},
-            "staging_size": {"type": "int"},
-            **ACCEPT,
-            **CONNECTION,
-        },
-        required_if=[
-            ("state", "saved", ("dest",)),
-            ("state", "searched", ("path",)),
-            ("state", "planned", ("source",)),
-            ("state", "written", ("path",)),
-        ],
-        required_together=CONNECTION_TOGETHER,
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: {"changed": False, **_run_operation(module.params, module.check_mode)})
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
+    from .._core.records.keys import ConflictData, KeyHistoryData, Outcomes, OwnedData
+    from .._core.records.snapshots import SnapshotData
+    from .._operations.cluster.waiting import Clock
+    from .._operations.keys.kubernetes import Managers
 
 
-def _run_operation(params: Params, check_mode: bool) -> Result:
-    """Runs the operation that `state` names. With `staging_size`, only checks the space for an upload."""
-    try:
-        if params["staging_size"]:
-            # The plan is a second file.
-            make_room(params["staging"], 2 * params["staging_size"])
-            return {}
-        if params["state"] == "searched":
-            return {"found": search_history(params["path"], params["patterns"] or (), params["revision"])}
-        with EndpointPool(connection_of(params)) as pool:
-            if params["state"] == "saved":
-                return _stage_snapshot(params, pool)
-            if params["state"] == "planned":
-                return _plan_key_restore(params, pool)
-            return _write_keys(params, pool, check_mode)
-    except OSError as error:
-        raise path_error(params["path"] or params["staging"], error) from error
+class Saved(Outcome):
+    snapshot: SnapshotData
+    # The size of the file to fetch.
+    staged_size: int
 
 
-def _stage_snapshot(params: Params, pool: EndpointPool) -> Result:
-    """Saves a snapshot of the cluster in the file `staging`, from where the action plugin fetches it."""
-    staging = params["staging"]
-    remove_abandoned(staging)
-    taken = take_snapshot(pool, staging, params["stall_timeout"], check_mode=False)
-    if taken.refusal:
-        raise Refused(taken.refusal)
-    snapshot = t.cast(Snapshot, taken.snapshot)
-    give_to_owner(staging, os.path.dirname(staging))
-    return {"snapshot": snapshot_data(snapshot), "staged_size": snapshot.size, "warnings": list(taken.warnings)}
+class SearchedHistory(Outcome):
+    found: KeyHistoryData
 
 
-def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
-    """Compares a backup's selected keys with the cluster, and saves the plan in the file `staging`.
+class Planned(Outcome):
+    outcomes: Outcomes
+    owned: list[OwnedData]
+    conflicts: list[ConflictData]
+    # As in KeyPlan.
+    managers: Managers
 
-    The keys are selected from the backup at `path`. Without `path`, `staging` must already hold them. Raises Refused.
-    """
-    staging = params["staging"]
-    unmatched: list[str] = []
-    managers = params["managers"]
-    if params["path"]:
+
+class _Recheck(t.TypedDict, total=False):
+    conflicts: list[ConflictData]
+    # Whether the cluster has at least one selected key as in the source.
+    has_stayed: bool
+
+
+class Written(Outcome, WrittenKeys, _Recheck):
+    """The result of `write`. The keys are not checked again in check mode, or after a write has failed."""
+
+
+def save(connection: ConnectionOptions, staging: str, stall_timeout: float = 60.0) -> Saved:
+    """Saves a snapshot of the cluster in the temporary file `staging`, from where the controller fetches it."""
+    with _refusing_os_errors(staging), EndpointPool(connection_of(connection)) as pool:
         remove_abandoned(staging)
-        unmatched, managers = select_keys(params["path"], params["patterns"], staging, params["revision"])
-    if params["sha256"]:
-        require_unchanged(params["path"], params["sha256"], params["path"])
-    warnings = list(_run_check(params, lambda: rules.check_patterns(unmatched)))
-    keyspace = Keyspace(pool, params["wait_timeout"])
-    cluster = with_metrics(pool, keyspace.cluster)
-    warnings += _run_check(params, lambda: rules.check_source(rules.SourceBackup(**params["source"]), cluster))
-    warnings += _run_check(params, lambda: rules.check_alarms(cluster))
-    review = PlanReview(keyspace.read, managers)
-    conflicts = ConflictSearch(keyspace, layout_of(managers))
-    may_overwrite = KEYS_DIFFER in params["accept"]
-    outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", may_overwrite, (conflicts, review))
-    warnings += _run_check(params, review.check_containers)
-    warnings += review.warnings()
-    warnings += _run_check(params, lambda: rules.check_quota(cluster, size, params["quota"], keyspace.safe_revision))
-    os.replace(f"{staging}.plan", staging)
-    with open(staging, "rb") as plan:
-        found = {"owned": list(review.owned()), "conflicts": conflicts.search(read_writes(plan))}
-    return {"outcomes": outcomes, **found, "managers": managers, "warnings": [*warnings, *conflicts.warnings()]}
+        taken = take_snapshot(pool, staging, stall_timeout, check_mode=False)
+        if taken.refusal:
+            raise Refused(taken.refusal)
+        give_to_owner(staging, os.path.dirname(staging))
+    snapshot = t.cast(Snapshot, taken.snapshot)
+    described = t.cast("SnapshotData", snapshot_data(snapshot))
+    return {"snapshot": described, "staged_size": snapshot.size, "warnings": list(taken.warnings)}
 
 
-def _run_check(params: Params, check: Check) -> tuple[str, ...]:
-    """Runs a check and returns its warnings. Raises Refused if it fails, unless the option `accept` overrides that."""
-    verdict = run_checks([check], params["accept"])
+def search(path: str, patterns: t.Sequence[str] = (), revision: int | None = None) -> SearchedHistory:
+    """Finds the deletions in a database's own history, and the writes to the keys that match `patterns`."""
+    with _refusing_os_errors(path):
+        return {"found": search_history(path, patterns, revision)}
+
+
+def plan(
+    connection: ConnectionOptions,
+    staging: str,
+    source: t.Mapping[str, t.Any],
+    *,
+    path: str = "",
+    sha256: str = "",
+    patterns: t.Sequence[str] = (),
+    revision: int | None = None,
+    managers: Managers | None = None,
+    quota: int = 0,
+    accept: t.Sequence[str] = (),
+    wait_timeout: float = 120.0,
+) -> Planned:
+    """Compares a backup's selected keys with the cluster, and saves the necessary writes in the file `staging`.
+
+    `source` has the fields of SourceBackup. The keys are selected from the database at `path`, as of `revision` or else
+    its last one. Without `path`, `staging` must already hold them, and the caller passes their `managers`. `quota` is
+    for a member that does not report its own.
+    """
+    unmatched: list[str] = []
+    managers = managers or {}
+    with _refusing_os_errors(path or staging), EndpointPool(connection_of(connection)) as pool:
+        if path:
+            remove_abandoned(staging)
+            unmatched, managers = select_keys(path, patterns, staging, revision)
+        if sha256:
+            require_unchanged(path, sha256, path)
+        warnings = list(_run_check(accept, lambda: rules.check_patterns(unmatched)))
+        keyspace = Keyspace(pool, wait_timeout)
+        cluster = with_metrics(pool, keyspace.cluster)
+        warnings += _run_check(accept, lambda: rules.check_source(rules.SourceBackup(**source), cluster))
+        warnings += _run_check(accept, lambda: rules.check_alarms(cluster))
+        review = PlanReview(keyspace.read, managers)
+        conflicts = ConflictSearch(keyspace, layout_of(managers))
+        outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", KEYS_DIFFER in accept, (conflicts, review))
+        warnings += _run_check(accept, review.check_containers)
+        warnings += review.warnings()
+        warnings += _run_check(accept, lambda: rules.check_quota(cluster, size, quota, keyspace.safe_revision))
+        os.replace(f"{staging}.plan", staging)
+        with open(staging, "rb") as file:
+            return {
+                "outcomes": outcomes,
+                "owned": list(review.owned()),
+                "conflicts": conflicts.search(read_writes(file)),
+                "managers": managers,
+                "warnings": [*warnings, *conflicts.warnings()],
+            }
+
+
+def write(
+    connection: ConnectionOptions,
+    path: str,
+    *,
+    managers: Managers | None = None,
+    backup_revision: int | None = None,
+    wait_timeout: float = 120.0,
+    check_mode: bool = False,
+) -> Written:
+    """Writes the keys in the plan file `path` to etcd, then looks for those that are gone again or in conflict.
+
+    No value later than `backup_revision` is overwritten. `wait_timeout` limits the retries of a request, and how late
+    Kubernetes may reserve a port or address. A failure is returned together with the keys that were written before it.
+    """
+    with _refusing_os_errors(path), EndpointPool(connection_of(connection)) as pool, open(path, "rb") as file:
+        if check_mode:
+            return {"changed": any(read_writes(file)), "outcomes": {}}
+        keyspace = Keyspace(pool, wait_timeout)
+        writer = Writer(keyspace)
+        recheck: _Recheck = {}
+        failure: Outcome = {}
+        try:
+            writer.write(read_writes(file), backup_revision)
+            if rules.TOO_LARGE not in writer.tally.outcomes:
+                recheck = _recheck(keyspace, pool.clock, file, writer, managers or {}, wait_timeout)
+        except (Refused, EtcdError) as cause:
+            failure = {"failed": True, **failure_result(cause)}
+    outcomes = writer.tally.outcomes
+    return {**recheck, **failure, "changed": rules.has_writes(outcomes), "outcomes": outcomes}
+
+
+@contextlib.contextmanager
+def _refusing_os_errors(path: str) -> t.Iterator[None]:
+    """Converts an OSError to a refusal that names the error's file, or else `path`."""
+    try:
+        yield
+    except OSError as error:
+        raise path_error(path, error) from error
+
+
+def _run_check(accept: t.Sequence[str], check: Check) -> tuple[str, ...]:
+    """Runs a check and returns its warnings. Raises Refused if it fails, unless `accept` has its code."""
+    verdict = run_checks([check], accept)
     if isinstance(verdict, Refusal):
         raise Refused(verdict)
     return verdict
 
 
-def _write_keys(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
-    """Writes the keys in the plan file `path` to etcd, then looks for those that are gone again or in conflict.
-
-    A failure is returned in the result, together with the keys that were written before it.
-    """
-    if check_mode:
-        with open(params["path"], "rb") as plan:
-            return {"changed": any(read_writes(plan)), "outcomes": {}}
-    keyspace = Keyspace(pool, params["wait_timeout"])
-    writer = Writer(keyspace)
-    result: Result = {}
-    try:
-        with open(params["path"], "rb") as plan:
-            writer.write(read_writes(plan), params["backup_revision"])
-            if rules.TOO_LARGE not in writer.tally.outcomes:
-                result = _recheck(keyspace, pool.clock, plan, writer, params)
-    except (Refused, EtcdError) as cause:
-        result.update(failed=True, **failure_result(cause))
-    return {**result, "changed": rules.has_writes(writer.tally.outcomes), "outcomes": writer.tally.outcomes}
-
-
-def _recheck(keyspace: Keyspace, clock: Clock, plan: t.IO[bytes], writer: Writer, params: Params) -> Result:
-    """Lets the clients react to the written keys, and returns what has become of the selected ones."""
-    layout = layout_of(params["managers"])
+def _recheck(
+    keyspace: Keyspace, clock: Clock, file: t.IO[bytes], writer: Writer, managers: Managers, wait_timeout: float
+) -> _Recheck:
+    """Lets the clients react to the written keys, and returns what has become of those in the plan `file`."""
+    layout = layout_of(managers)
     has_written = rules.has_writes(writer.tally.outcomes)
     if has_written:
-        clock.sleep(settling_seconds(read_writes(plan)))
-    for key in await_reservations(keyspace, clock, read_records(plan), layout, params["wait_timeout"]):
+        clock.sleep(settling_seconds(read_writes(file)))
+    for key in await_reservations(keyspace, clock, read_records(file), layout, wait_timeout):
         writer.tally.add(rules.UNRESERVED, key)
     if has_written:
-        count_gone(keyspace, read_writes(plan), layout, writer.tally)
+        count_gone(keyspace, read_writes(file), layout, writer.tally)
     return {
-        "conflicts": find_new_conflicts(keyspace, read_records(plan), layout),
-        "has_stayed": has_any_stayed(keyspace, read_records(plan), writer.skipped),
+        "conflicts": find_new_conflicts(keyspace, read_records(file), layout),
+        "has_stayed": has_any_stayed(keyspace, read_records(file), writer.skipped),
     }

@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The states `compared` and `searched` of member_replay."""
+"""Compares the entries after a backup with its history, and finds the deletions in them.
+
+The backup is at `path` on the host. Without `path`, the file `staging` holds its outline.
+"""
 
 from __future__ import annotations
 
@@ -12,45 +15,69 @@ from .._operations.data.raft_files import Unreadable
 from .._operations.keys.outline import Outline, load_outline, outline_of
 from .._operations.keys.search import search_log
 from .._operations.restore.history_check import log_difference, sample_database, sample_difference
-from .._operations.restore.member_logs import Paths
 from .._operations.restore.replay_source import Source, archive_difference
-from .results import Result
+from .log_source import open_source
+from .results import Outcome
+
+if t.TYPE_CHECKING:
+    from .._core.records.keys import SearchData
+    from .member_logs import LogSource
 
 
-def _compare_histories(backup: str | None, outline: Outline, paths: Paths | None) -> Result:
-    """Returns in `difference` how a member's data diverges from a backup's history; empty if it does not.
+class Searched(Outcome):
+    # The evidence that the member has another history than the backup or the archive. Empty without any.
+    difference: str
+    # The fields of the database's HistorySample. Without `path`, the caller must compare it with the backup.
+    history: dict[str, t.Any]
+    # Why the entries do not continue the backup. Empty if they do.
+    gap: str
+    # None after a difference, a gap, or a mere comparison.
+    found: SearchData | None
 
-    `backup` is None if the controller has the file, and compares it with the returned `history` itself. `paths` is
-    None if the member's data is not used.
+
+def compare(log: LogSource, path: str = "", staging: str = "") -> Searched:
+    """Returns whether the member's data has diverged from the backup or from the archived writes."""
+    with open_source(log) as source:
+        return _compare(source, outline_of(path) if path else load_outline(staging), path)
+
+
+def search(
+    log: LogSource,
+    last_index: int,
+    committed: int,
+    *,
+    path: str = "",
+    staging: str = "",
+    patterns: t.Sequence[str] = (),
+    source_entry: int = 0,
+) -> Searched:
+    """Compares the histories, and then finds the deletions and the writes to `patterns` up to the entry `committed`.
+
+    The log must reach `last_index`. `source_entry` is the entry from which the selected keys will be restored, if it
+    follows the backup.
     """
-    if paths is None:
-        return {"difference": "", "history": HistorySample()._asdict()}
-    history = sample_database(paths, outline.ending.revision)
-    difference = log_difference(outline.ending, paths)
-    if backup and not difference:
-        difference = sample_difference(backup, history)
-    return {"difference": difference, "history": history._asdict()}
-
-
-def compare_and_search(params: t.Mapping[str, t.Any], source: Source) -> Result:
-    """Compares the log with a backup's history, and in the state `searched` finds the deletions after the backup.
-
-    In the result, `difference` says how the histories diverge, and `gap` why the log cannot be read.
-    """
-    backup = params["path"]
-    outline = outline_of(backup, params["patterns"]) if backup else load_outline(params["staging"])
-    result: Result = {**_compare_histories(backup, outline, source.paths), "gap": "", "found": None}
-    try:
-        result["difference"] = result["difference"] or archive_difference(source)
-        if params["state"] == "searched" and not result["difference"]:
-            result["found"] = search_log(
-                outline,
-                source,
-                last_index=params["last_index"],
-                committed=params["committed"],
-                patterns=params["patterns"],
-                source_entry=params["source_entry"],
-            )
-    except Unreadable as error:
-        result["gap"] = str(error)
+    with open_source(log) as source:
+        outline = outline_of(path, patterns) if path else load_outline(staging)
+        result = _compare(source, outline, path)
+        if not (result["difference"] or result["gap"]):
+            try:
+                result["found"] = search_log(outline, source, last_index, committed, patterns, source_entry)
+            except Unreadable as error:
+                result["gap"] = str(error)
     return result
+
+
+def _compare(source: Source, outline: Outline, backup: str) -> Searched:
+    history = HistorySample()
+    difference = ""
+    gap = ""
+    if source.paths:
+        history = sample_database(source.paths, outline.ending.revision)
+        difference = log_difference(outline.ending, source.paths)
+        if backup and not difference:
+            difference = sample_difference(backup, history)
+    try:
+        difference = difference or archive_difference(source)
+    except Unreadable as error:
+        gap = str(error)
+    return {"difference": difference, "history": history._asdict(), "gap": gap, "found": None}

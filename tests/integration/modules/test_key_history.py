@@ -10,18 +10,19 @@ import json
 import random
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_keys
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.selection import select_keys
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.spool import read_records
 
 from etcd_testbed import Cluster
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function
 from tests.integration.modules.test_key_restore import counts, delete, plan, put, stored, write
 from tests.integration.modules.test_point_in_time import put_many, save
 from tests.support.differences import one_of_each_minor
 
 
 def search(snapshot):
-    run = run_main("member_keys", {"state": "searched", "path": str(snapshot)}, True)
+    run = call_function(member_keys.search, path=snapshot)
     assert run.ok, run
     return run["found"]
 

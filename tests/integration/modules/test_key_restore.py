@@ -16,10 +16,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc.transport_http2 import Http2Transport
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_endpoint import TransportEndpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import hex_id
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_keys
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 
 from etcd_testbed import Cluster
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function
 from tests.integration.modules.test_point_in_time import SECRET, put_many, replay, save, search_to_end
 from tests.support.differences import one_of_each_minor
 
@@ -42,7 +43,7 @@ def stored(cluster):
     return {base64.b64decode(kv["key"]): (base64.b64decode(kv.get("value", "")), kv.get("lease", 0)) for kv in found}
 
 
-def plan(cluster, backup, patterns=("*",), database=None, **options):
+def plan(cluster, backup, patterns=("*",), database=None, transport="auto", **options):
     """Returns the run, and the file with the planned writes."""
     snapshot = read_snapshot(str(backup))
     source = {
@@ -52,12 +53,13 @@ def plan(cluster, backup, patterns=("*",), database=None, **options):
         "has_other_history": False,
     }
     file = backup.with_name(uuid.uuid4().hex)
-    arguments = {"state": "planned", "path": str(database or backup), "patterns": list(patterns), "source": source}
-    return run_main("member_keys", {**cluster.connection, **arguments, "staging": str(file), **options}, True), file
+    arguments = {"path": database or backup, "patterns": patterns, "source": source, "staging": file, **options}
+    return call_function(member_keys.plan, connection={**cluster.connection, "transport": transport}, **arguments), file
 
 
-def write(cluster, file, check_mode=False, **options):
-    return run_main("member_keys", {**cluster.connection, "state": "written", "path": str(file), **options}, check_mode)
+def write(cluster, file, check_mode=False, transport="auto", **options):
+    connection = {**cluster.connection, "transport": transport}
+    return call_function(member_keys.write, check_mode, connection=connection, path=file, **options)
 
 
 def counts(run):

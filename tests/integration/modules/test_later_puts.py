@@ -6,13 +6,15 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_replay_search
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.outline import outline_of, save_outline
 
 from etcd_testbed import Cluster, waiting
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function
 from tests.integration.modules.test_key_restore import counts, plan, put, stored, write
 from tests.integration.modules.test_point_in_time import choose, put_many, replay, save, wait_stored
 from tests.support.differences import one_of_each_minor
+from tests.support.log_sources import log_source
 
 
 def lost_puts(cluster, backup):
@@ -22,8 +24,8 @@ def lost_puts(cluster, backup):
     outline.unlink(missing_ok=True)
     save_outline(outline_of(str(backup), ["/app/*"]), str(outline))
     last_index = choose(backup, cluster.members).last_index
-    log = {"data_dir": str(cluster.leader.data_dir), "last_index": last_index, "committed": last_index}
-    run = run_main("member_replay", {"state": "searched", "staging": str(outline), "patterns": ["/app/*"], **log}, True)
+    entries = {"log": log_source(cluster.leader.data_dir), "last_index": last_index, "committed": last_index}
+    run = call_function(member_replay_search.search, staging=outline, patterns=["/app/*"], **entries)
     assert run.ok, run
     return run["found"]["lost_puts"]
 

@@ -15,6 +15,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import po
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import hex_id
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import Database
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import decode
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import (
+    member_logs,
+    member_replay,
+    member_replay_search,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import (
     open_database,
@@ -24,8 +29,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.raft_files import read_span
 
 from etcd_testbed import Cluster, releases, waiting
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function, run_main
 from tests.support.differences import one_of_each_minor
+from tests.support.log_sources import log_source
 from tests.support.raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
 
 BUCKETS = (b"lease", b"auth", b"authUsers", b"authRoles")
@@ -87,7 +93,7 @@ def kill_all_with_uncommitted_deletion(cluster, key):
 
 def choose(backup, members, until="end"):
     found = read_snapshot(str(backup))
-    described = ((one, run_main("member_replay", {"data_dir": str(one.data_dir)})) for one in members)
+    described = ((one, call_function(member_logs.describe, data_dir=one.data_dir)) for one in members)
     logs = [(one.name, log) for one, run in described for log in run["logs"]]
     ids = frozenset(hex_id(one.member_id) for one in found.members)
     # etcd 3.4 stores no index before the first write.
@@ -97,14 +103,13 @@ def choose(backup, members, until="end"):
 
 def search(backup, member, last_index, patterns=()):
     arguments = {
-        "state": "searched",
-        "data_dir": str(member.data_dir),
+        "log": log_source(member.data_dir),
         "path": str(backup),
         "last_index": last_index,
         "committed": last_index,
         "patterns": list(patterns),
     }
-    return run_main("member_replay", arguments, check_mode=True)
+    return call_function(member_replay_search.search, **arguments)
 
 
 def search_to_end(cluster, backup, patterns=()):
@@ -116,8 +121,7 @@ def replay(cluster, backup, member, last_index, only_keys=False, **options):
     """Returns the run, and the path of its result."""
     result = backup.with_name(f"{backup.stem}-{member.name}-{last_index}.db")
     arguments = {
-        "state": "applied",
-        "data_dir": str(member.data_dir),
+        "log": log_source(member.data_dir),
         "path": str(backup),
         "sha256": read_snapshot(str(backup)).sha256,
         "staging": str(result),
@@ -126,7 +130,7 @@ def replay(cluster, backup, member, last_index, only_keys=False, **options):
         "program": str(releases.find(cluster.version).etcd),
         **options,
     }
-    run = run_main("member_replay", arguments, check_mode=True)
+    run = call_function(member_replay.apply, **arguments)
     assert list(backup.parent.glob("*.work")) == []
     return run, result
 

@@ -10,6 +10,7 @@ import time
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_replay
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bundle import archived_writes
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import raft_index_of
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
@@ -18,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.lo
 
 from etcd_testbed import Cluster, releases
 from etcd_testbed.cluster import PASSWORD
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function
 from tests.integration.modules.test_point_in_time import (
     contents,
     kill_all_with_uncommitted_deletion,
@@ -28,6 +29,7 @@ from tests.integration.modules.test_point_in_time import (
 )
 from tests.support.archives import ArchivingHost, archived_option, collect_for
 from tests.support.differences import one_of_each_minor
+from tests.support.log_sources import log_source
 from tests.support.raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
 
 # Every kind of request that etcd logs. Each change is the last one of its subject, so losing it would show.
@@ -53,18 +55,16 @@ def replay(cluster, backup, until="end", member=None):
     last_index = int(until) if until.isdigit() else archive["last_index"]
     result = backup.parent.with_name("result.db")
     result.unlink(missing_ok=True)
+    data_dir = member.data_dir if member else backup.with_name("absent")
     arguments = {
-        "state": "applied",
-        "data_dir": str(member.data_dir if member else backup.with_name("absent")),
-        "uses_wal": bool(member),
-        "archived": archived_option(archive, bundle),
+        "log": log_source(data_dir, uses_wal=bool(member), archived=archived_option(archive, bundle)),
         "path": str(backup),
         "sha256": file_digest(str(backup)),
         "staging": str(result),
         "last_index": archive["moment"]["index"] if archive["moment"] else last_index,
         "program": str(releases.find(cluster.version).etcd),
     }
-    return run_main("member_replay", arguments, check_mode=True), result
+    return call_function(member_replay.apply, **arguments), result
 
 
 def restored(*arguments):

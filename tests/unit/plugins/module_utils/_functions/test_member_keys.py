@@ -1,35 +1,32 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_keys, from its options to the keys in the cluster."""
+"""member_keys, from its arguments to the keys in the cluster."""
 
 import shutil
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.action.member_keys import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import KeyValue, TxnResult
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, EndpointMetrics
-from ansible_collections.quorum.etcd.plugins.module_utils._module import member_keys
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_keys
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot import SnapshotResult
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.selection import select_keys
 
+from tests.integration.modules.driver import call_function
 from tests.support.accepted_codes import all_codes_but
 from tests.support.kubernetes_objects import ENCRYPTED, LEASE, built_in, custom, lease
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
 from tests.unit.plugins.module_utils._module.host_tasks import (
     ENDPOINTS,
     abandoned_in,
-    fake_action,
     fake_cluster,
     fake_function,
-    limit_disk_space,
-    run_task,
     staging_in,
 )
 from tests.unit.plugins.module_utils._operations.scripted_cluster import LOST, ScriptedEndpoint
@@ -121,17 +118,17 @@ def backup(tmp_path):
     return path
 
 
-def run(**options):
-    return run_task("member_keys", endpoints=ENDPOINTS, **options)
+def run(function, **arguments):
+    return call_function(function, connection={"endpoints": ENDPOINTS}, **arguments)
 
 
 def plan(root, **options):
     usual = {"path": root / "backup.db", "patterns": ["/app/*"], "source": SOURCE, "staging": staging_in(root)}
-    return run(state="planned", **{**usual, **options})
+    return run(member_keys.plan, **{**usual, **options})
 
 
 def write(root, **options):
-    return run(state="written", path=staging_in(root), **options)
+    return run(member_keys.write, path=staging_in(root), **options)
 
 
 def restore(root, **options):
@@ -146,7 +143,6 @@ def names(result):
     return {outcome: found["names"] for outcome, found in result["outcomes"].items()}
 
 
-@pytest.mark.option("state", "path", "staging", "check_mode")
 def test_only_a_real_write_changes_keys(tmp_path, store):
     planned = plan(tmp_path)
     assert names(planned) == {"create": ["/app/missing"], "different": ["/app/changed"], "same": ["/app/same"]}
@@ -165,14 +161,12 @@ def test_plan_without_writes_is_no_change(tmp_path, store):
     assert store.values == BEFORE
 
 
-@pytest.mark.option("patterns")
 def test_selected_key_is_restored_with_its_lease_or_not_at_all(tmp_path, store):
     restore(tmp_path, patterns=["/lock/*"])
     assert store.values == {**BEFORE, b"/lock/held": b"saved"}
     assert store.leases[b"/lock/held"] == LIVE_LEASE
 
 
-@pytest.mark.option("accept")
 @pytest.mark.parametrize(
     ("accept", "expected"), [(["keys_differ"], OVERWRITTEN), (all_codes_but("keys_differ"), RESTORED)]
 )
@@ -181,7 +175,6 @@ def test_only_keys_differ_allows_overwriting(tmp_path, store, accept, expected):
     assert store.values == expected
 
 
-@pytest.mark.option("source", "quota", "accept")
 @pytest.mark.parametrize(
     ("code", "options"),
     [
@@ -207,7 +200,6 @@ def test_no_code_overrides_an_alarm(tmp_path, store, alarm, code):
     assert restore(tmp_path, accept=ACCEPTABLE) == code
 
 
-@pytest.mark.option("sha256")
 @pytest.mark.parametrize(("appended", "code", "expected"), [(b"", None, RESTORED), (b"x", "snapshot_damaged", BEFORE)])
 def test_backup_must_still_have_its_checksum(tmp_path, store, backup, appended, code, expected):
     sha256 = file_digest(str(backup))
@@ -215,7 +207,6 @@ def test_backup_must_still_have_its_checksum(tmp_path, store, backup, appended, 
     assert (restore(tmp_path, sha256=sha256), store.values) == (code, expected)
 
 
-@pytest.mark.option("backup_revision")
 @pytest.mark.parametrize(("age", "expected"), [(0, OVERWRITTEN), (1, RESTORED)])
 def test_value_that_the_safety_backup_lacks_is_not_overwritten(tmp_path, store, age, expected):
     plan(tmp_path, accept=["keys_differ"])
@@ -274,7 +265,6 @@ def test_write_that_cannot_be_read_back_fails(tmp_path, store, monkeypatch):
     assert (written.ok, written["changed"]) == (False, True)
 
 
-@pytest.mark.option("wait_timeout")
 def test_failing_write_is_retried_until_the_timeout(tmp_path, store):
     plan(tmp_path)
     store.cluster.script("put", *[errors.TIMEOUT] * 100)
@@ -289,50 +279,40 @@ def test_plan_retries_its_reads_until_the_timeout(tmp_path, store, monkeypatch):
     assert sum(store.cluster.clock.pauses) == pytest.approx(2, abs=0.3)
 
 
-@pytest.mark.option("staging_size")
-@pytest.mark.parametrize(("size", "code"), [(4 * 10**9, None), (6 * 10**9, "too_little_room")])
-def test_size_only_checks_the_disk_space_for_the_keys_and_the_plan(tmp_path, store, monkeypatch, size, code):
-    limit_disk_space(monkeypatch, 10 * 10**9)
-    assert plan(tmp_path, staging_size=size).refusal == code
-    assert not staging_in(tmp_path).exists()
-
-
 def test_plan_deletes_what_a_killed_run_has_left(tmp_path, store):
     abandoned = abandoned_in(tmp_path)
     plan(tmp_path)
     assert not abandoned.exists()
 
 
-@pytest.mark.option("src", "keep_staged")
-@pytest.mark.parametrize("keep_staged", [False, True])
-def test_keys_from_the_controller_are_planned_and_kept_on_request(tmp_path, store, backup, keep_staged):
-    select_keys(str(backup), ["/app/*"], str(tmp_path / "selected"))
+def test_keys_from_the_controller_are_replaced_with_their_plan(tmp_path, store, backup):
     staging = staging_in(tmp_path)
-    options = {"state": "planned", "source": SOURCE, "src": tmp_path / "selected", "keep_staged": keep_staged}
-    result = fake_action(ActionModule, run, options, tmpdir=staging.parent).execute({})
-    assert names(result)["create"] == ["/app/missing"]
-    assert result.get("staged") == (str(staging) if keep_staged else None)
-    assert staging.exists() is keep_staged
+    select_keys(str(backup), ["/app/*"], str(staging))
+    assert names(run(member_keys.plan, source=SOURCE, staging=staging))["create"] == ["/app/missing"]
+    assert write(tmp_path).changed
+    assert store.values == RESTORED
 
 
-@pytest.mark.option("revision")
+def test_missing_file_is_refused(tmp_path, store):
+    absent = tmp_path / "absent"
+    runs = [call_function(member_keys.search, path=absent), plan(tmp_path, path=absent), write(tmp_path)]
+    assert [one.refusal for one in runs] == ["path_unusable"] * 3
+
+
 def test_keys_are_planned_and_searched_in_the_history(tmp_path, store):
     assert names(plan(tmp_path, revision=2)) == {"create": ["/app/missing"]}
-    found = run(state="searched", path=tmp_path / "backup.db", patterns=["/app/*"])["found"]
+    found = call_function(member_keys.search, path=tmp_path / "backup.db", patterns=["/app/*"])["found"]
     assert [write["index"] for write in found["writes"]] == [2, 3, 4]
 
 
-@pytest.mark.option("dest", "stall_timeout")
-def test_a_snapshot_is_fetched_and_removed_from_the_host(tmp_path, store, monkeypatch):
+def test_a_snapshot_is_staged_in_check_mode_too(tmp_path, store, monkeypatch):
     staging = staging_in(tmp_path)
     staging.write_bytes(b"snapshot")
     taken = SnapshotResult(None, Snapshot(str(staging), 8, "sha"), warnings=("stale",))
     calls = fake_function(monkeypatch, member_keys, "take_snapshot", taken)
-    options = {"state": "saved", "dest": tmp_path / "fetched", "stall_timeout": 7}
-    result = fake_action(ActionModule, run, options, check_mode=True, tmpdir=staging.parent).execute({})
+    result = run(member_keys.save, check_mode=True, staging=staging, stall_timeout=7)
     assert [(call.path, call.idle_timeout, call.check_mode) for call in calls] == [(str(staging), 7, False)]
-    assert (result["snapshot"]["sha256"], (tmp_path / "fetched").read_bytes()) == ("sha", b"snapshot")
-    assert not staging.exists()
+    assert (result["snapshot"]["sha256"], result["staged_size"], result.warnings) == ("sha", 8, "stale")
 
 
 NAMESPACE = b"/registry/namespaces/shop"
@@ -364,13 +344,12 @@ def test_an_object_that_was_only_changed_is_in_no_danger(tmp_path, store, backup
     assert plan(tmp_path, patterns=["*"], accept=["keys_differ"])["owned"] == []
 
 
-@pytest.mark.option("managers")
 @pytest.mark.parametrize(("managers", "holder"), [({b"/prod/".hex(): "first"}, "first"), ({}, "")])
 def test_the_controller_passes_on_the_prefix_of_the_api_server(tmp_path, store, backup, managers, holder):
     save(backup, {b"/prod/secrets/shop/a": ENCRYPTED})
     store.put(LEASE.replace(b"/registry", b"/prod"), lease("first"))
     select_keys(str(backup), ["*"], str(staging_in(tmp_path)))
-    (owned,) = plan(tmp_path, path=None, managers=managers)["owned"]
+    (owned,) = plan(tmp_path, path="", managers=managers)["owned"]
     assert (owned["holder"], owned["source_holder"]) == (holder, holder)
 
 

@@ -1,15 +1,19 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_replay, from its options to the resulting snapshot. The member has four entries, and the backup two."""
+"""The description, search and replay of a WAL. The member has four entries, and the backup two."""
 
 import shutil
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.action.member_replay import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.point_in_time import Backup, choose_replay
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.key_writes import LoggedWrite, WriteReader
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import (
+    member_logs,
+    member_replay,
+    member_replay_search,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import (
     append_checksum,
     is_plain,
@@ -31,19 +35,18 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore im
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import edit_database
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.restore_records import record_file
 
+from tests.integration.modules.driver import call_function
 from tests.support.kubernetes_objects import LEASE, lease
+from tests.support.log_sources import log_source
 from tests.support.trees import read_tree, write_tree
 from tests.unit.plugins.module_utils._formats.database_tree import put_record
+from tests.unit.plugins.module_utils._functions.test_member_backups import store_replay
 from tests.unit.plugins.module_utils._module.host_tasks import (
-    HUGE,
-    fake_action,
     fake_function,
     in_both_modes,
     limit_disk_space,
-    run_task,
     staging_in,
 )
-from tests.unit.plugins.module_utils._functions.test_member_backups import store_replay
 from tests.unit.plugins.module_utils._operations.data.test_offline import Disk
 from tests.unit.plugins.module_utils._operations.restore.test_point_in_time import database, write_member
 from tests.unit.plugins.plugin_utils._steps.states import SHA256
@@ -76,19 +79,20 @@ def programs(monkeypatch):
     return started
 
 
-def run(root, **options):
-    return run_task("member_replay", data_dir=root / "data", **options)
+def describe(root, **options):
+    return call_function(member_logs.describe, data_dir=root / "data", **options)
 
 
 def search(root, **options):
     usual = {"path": root / "backup.db", "last_index": 4, "committed": 4, "patterns": ["*"]}
-    return run(root, state="searched", **{**usual, **options})
+    return call_function(member_replay_search.search, log=log_source(root / "data"), **{**usual, **options})
 
 
-def apply(root, **options):
+def apply(root, wal_dir="", suffix="", **options):
     backup = root / "backup.db"
+    log = log_source(root / "data", wal_dir=wal_dir, suffix=suffix)
     usual = {"path": backup, "sha256": file_digest(str(backup)), "last_index": 3, "program": "/opt/etcd"}
-    return run(root, state="applied", **{**usual, "staging": staging_in(root), **options})
+    return call_function(member_replay.apply, log=log, **{**usual, "staging": staging_in(root), **options})
 
 
 def result_in(root):
@@ -103,11 +107,10 @@ def set_aside(root):
     write_member(root / "data/member", logged="xyz", stored="xyz")
 
 
-@pytest.mark.option("state", "data_dir", "with_earlier")
-@pytest.mark.parametrize(("with_earlier", "expected"), [(None, [("", 3)]), (True, [("", 3), (SUFFIX, 4)])])
+@pytest.mark.parametrize(("with_earlier", "expected"), [(False, [("", 3)]), (True, [("", 3), (SUFFIX, 4)])])
 def test_earlier_logs_are_described_on_request(tmp_path, with_earlier, expected):
     set_aside(tmp_path)
-    logs = run(tmp_path, with_earlier=with_earlier)["logs"]
+    logs = describe(tmp_path, with_earlier=with_earlier)["logs"]
     assert [(log["suffix"], log["last_index"]) for log in logs] == expected
 
 
@@ -116,20 +119,18 @@ def test_log_of_one_of_two_voters_is_replayed_beyond_its_commit_index(tmp_path):
     disk.log.entry(7)
     disk.log.state(6)
     disk.read()
-    (log,) = run(tmp_path / "other")["logs"]
+    (log,) = describe(tmp_path / "other")["logs"]
     choice = choose_replay(Backup(3, log["cluster_id"], frozenset()), [("h1", log)], "end", again=False)
     assert (len(log["voters"]), choice.last_index) == (2, 7)
 
 
-@pytest.mark.option("wal_dir")
 def test_separate_wal_is_described_and_applied(tmp_path, programs):
     wal = (tmp_path / "data/member/wal").rename(tmp_path / "wal")
-    assert [log["directory"] for log in run(tmp_path, wal_dir=wal)["logs"]] == [str(wal)]
+    assert [log["directory"] for log in describe(tmp_path, wal_dir=wal)["logs"]] == [str(wal)]
     assert apply(tmp_path, wal_dir=wal).ok
     assert result_in(tmp_path) == (3, 4)
 
 
-@pytest.mark.option("path", "staging", "last_index", "program", "check_mode")
 @in_both_modes
 @pytest.mark.parametrize("last_index", [3, 4])
 def test_entries_are_applied_only_to_a_copy_of_the_backup(tmp_path, programs, last_index, check_mode):
@@ -142,8 +143,7 @@ def test_entries_are_applied_only_to_a_copy_of_the_backup(tmp_path, programs, la
     assert read_tree(tmp_path) == before
 
 
-@pytest.mark.option("only_keys")
-@pytest.mark.parametrize(("only_keys", "starts", "has_checksum"), [(None, 2, True), (True, 1, False)])
+@pytest.mark.parametrize(("only_keys", "starts", "has_checksum"), [(False, 2, True), (True, 1, False)])
 def test_result_for_a_key_restore_is_not_compacted(tmp_path, programs, only_keys, starts, has_checksum):
     assert apply(tmp_path, only_keys=only_keys).ok
     assert (len(programs), is_plain(str(staging_in(tmp_path)))) == (starts, has_checksum)
@@ -169,20 +169,18 @@ def test_damaged_result_is_refused(tmp_path, programs, monkeypatch):
     assert apply(tmp_path).refusal == "snapshot_damaged"
 
 
-@pytest.mark.option("harmless_size")
 def test_compaction_gets_the_size_that_needs_no_defragmentation(tmp_path, programs, monkeypatch):
     compactions = fake_function(monkeypatch, point_in_time, "compact_database", [])
     assert apply(tmp_path, harmless_size=99).ok
     assert [one.harmless_size for one in compactions] == [99]
 
 
-@pytest.mark.option("restores")
 def test_evidence_of_earlier_restores_is_read(tmp_path):
     record = {"cluster_id": "c2", "sha256": SHA256, "replay": ORIGIN, "last_index": 9}
     write_tree(tmp_path, {"records/c2.json": record_file("", record)["content"].encode(), "revision": b"77"})
     store_replay(tmp_path / "backups")
     names = {"backup_dir": "backups", "records_dir": "records", "revision_file": "revision"}
-    earlier = run(tmp_path, restores={option: str(tmp_path / name) for option, name in names.items()})["earlier"]
+    earlier = describe(tmp_path, restores={option: str(tmp_path / name) for option, name in names.items()})["earlier"]
     assert (earlier["records"], earlier["initial_revision"]) == ([record], 77)
     assert [saved["replay"] for saved in earlier["saved"]] == [ORIGIN]
 
@@ -192,10 +190,9 @@ def test_failed_compaction_causes_a_warning(tmp_path, programs, monkeypatch):
     assert apply(tmp_path).warnings == "not compacted"
 
 
-@pytest.mark.option("checkpoints", "accept")
 @pytest.mark.parametrize(
     ("revision", "accept", "code", "verified_index"),
-    [(4, None, None, 3), (3, None, "replay_differs", None), (3, ["replay_differs"], None, 2)],
+    [(4, [], None, 3), (3, [], "replay_differs", None), (3, ["replay_differs"], None, 2)],
 )
 def test_replay_is_compared_with_another_member(tmp_path, programs, revision, accept, code, verified_index):
     checkpoint = {"index": 3, "term": 2, "revision": revision, "compacted": 0, "leases": "", "auth": ""}
@@ -205,7 +202,7 @@ def test_replay_is_compared_with_another_member(tmp_path, programs, revision, ac
 
 
 def test_log_is_described_with_the_state_of_its_database(tmp_path):
-    checkpoint = run(tmp_path)["logs"][0]["checkpoint"]
+    checkpoint = describe(tmp_path)["logs"][0]["checkpoint"]
     assert (checkpoint["index"], checkpoint["term"], checkpoint["revision"]) == (4, 2, 5)
 
 
@@ -214,19 +211,16 @@ def test_copy_leaves_disk_space_for_the_member(tmp_path, programs, monkeypatch):
     assert (apply(tmp_path).refusal, staging_in(tmp_path).exists()) == ("too_little_room", False)
 
 
-@pytest.mark.option("sha256")
 def test_backup_that_has_changed_is_not_replayed(tmp_path, programs):
     assert (apply(tmp_path, sha256="0" * 64).refusal, programs) == ("snapshot_damaged", [])
 
 
-@pytest.mark.option("suffix")
-@pytest.mark.parametrize(("suffix", "code"), [(None, "wal_mismatch"), (SUFFIX, None)])
+@pytest.mark.parametrize(("suffix", "code"), [("", "wal_mismatch"), (SUFFIX, None)])
 def test_suffix_selects_the_wal(tmp_path, programs, suffix, code):
     set_aside(tmp_path)
     assert apply(tmp_path, suffix=suffix).refusal == code
 
 
-@pytest.mark.option("image")
 def test_binary_of_the_image_replaces_the_program(tmp_path, programs, monkeypatch):
     monkeypatch.setattr(image_binary, "PARENTS", (str(tmp_path),))
     copies = fake_function(monkeypatch, image_binary, "copy_binary")
@@ -236,7 +230,6 @@ def test_binary_of_the_image_replaces_the_program(tmp_path, programs, monkeypatc
     assert not Path(copy.dest).parent.exists()
 
 
-@pytest.mark.option("committed", "patterns")
 @pytest.mark.parametrize(
     ("options", "writes"), [({}, 2), ({"last_index": 3}, 2), ({"committed": 3}, 1), ({"patterns": ["other"]}, 0)]
 )
@@ -260,25 +253,32 @@ def test_search_reports_another_history(tmp_path, history):
 def test_search_needs_only_the_outline_of_the_backup(tmp_path):
     staging = staging_in(tmp_path)
     save_outline(outline_of(str(tmp_path / "backup.db")), str(staging))
-    assert search(tmp_path, path=None, staging=staging)["found"] == search(tmp_path)["found"]
+    assert search(tmp_path, path="", staging=staging)["found"] == search(tmp_path)["found"]
 
 
-@pytest.mark.option("staging_size")
-@pytest.mark.parametrize(("size", "code"), [(1, None), (HUGE, "too_little_room")])
-def test_size_only_checks_the_disk_space(tmp_path, programs, size, code):
-    assert (apply(tmp_path, staging_size=size).refusal, programs) == (code, [])
+@pytest.mark.parametrize(("logged", "differs"), [("abcd", False), ("xycd", True)])
+def test_comparison_does_not_search(tmp_path, logged, differs):
+    shutil.rmtree(tmp_path / "data")
+    write_member(tmp_path / "data/member", logged=logged)
+    result = call_function(member_replay_search.compare, log=log_source(tmp_path / "data"), path=tmp_path / "backup.db")
+    assert (bool(result["difference"]), result["gap"], result["found"]) == (differs, "", None)
 
 
-@pytest.mark.option("src", "keep_staged")
-def test_backup_from_the_controller_is_replayed_and_stays_on_the_host(tmp_path, programs):
-    options = {"src": tmp_path / "backup.db", "path": None, "keep_staged": True}
-    staging = staging_in(tmp_path)
-    action = fake_action(ActionModule, lambda **given: apply(tmp_path, **given), options, tmpdir=staging.parent)
-    assert action.execute({})["staged"] == str(staging)
+def test_missing_backup_is_refused(tmp_path):
+    assert [one(tmp_path, path=tmp_path / "absent").refusal for one in (search, apply)] == ["path_unusable"] * 2
+
+
+def test_backup_from_the_controller_is_replayed_in_place(tmp_path, programs):
+    shutil.copyfile(tmp_path / "backup.db", staging_in(tmp_path))
+    assert apply(tmp_path, path="").ok
     assert result_in(tmp_path) == (3, 4)
 
 
-@pytest.mark.option("source_entry")
+def test_damaged_upload_is_not_replayed(tmp_path, programs):
+    staging_in(tmp_path).write_bytes(b"another")
+    assert (apply(tmp_path, path="").refusal, programs) == ("snapshot_damaged", [])
+
+
 @pytest.mark.parametrize(("source_entry", "collectors"), [(0, ["first", "second"]), (4, ["second"]), (6, [])])
 def test_search_finds_who_held_the_lease_during_later_deletions(tmp_path, monkeypatch, source_entry, collectors):
     writes = [

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_replay with increments. The backup has the entries 1 and 2, the archive 3 to 5, and the WAL also entry 6."""
+"""Logs with increments. The backup has the entries 1 and 2, the archive 3 to 5, and the WAL also entry 6."""
 
 from __future__ import annotations
 
@@ -10,12 +10,20 @@ import shutil
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.target import period_text
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import (
+    increments,
+    member_logs,
+    member_replay_search,
+    transfers,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bundle import increments_in
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import snapshot_data
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 
+from tests.integration.modules.driver import call_function
 from tests.support.archives import archived_option
-from tests.unit.plugins.module_utils._module.host_tasks import run_task, staging_in
+from tests.support.log_sources import log_source
+from tests.unit.plugins.module_utils._module.host_tasks import staging_in
 from tests.unit.plugins.module_utils._operations.archive.scripted_host import START, TERM, ScriptedHost
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
@@ -29,43 +37,44 @@ def host(tmp_path, monkeypatch):
     return made
 
 
-def search(host, **options):
+def search(host, uses_wal=True):
     archived = archived_option(host.collect(host.newest_backup), host.folder / "bundle")
-    usual = {"path": host.newest_backup, "last_index": 6, "committed": 7, "patterns": ["*"], "archived": archived}
-    return run_task("member_replay", state="searched", data_dir=host.data_dir, **usual, **options)
+    log = log_source(host.data_dir, uses_wal=uses_wal, archived=archived)
+    usual = {"path": host.newest_backup, "last_index": 6, "committed": 7, "patterns": ["*"]}
+    return call_function(member_replay_search.search, log=log, **usual)
 
 
-@pytest.mark.option("request")
 @pytest.mark.parametrize(("stops_at_target", "bundled"), [(False, [3, 4, 5]), (True, [3, 4])])
 def test_increments_are_bundled_on_the_host(host, stops_at_target, bundled):
     backup = snapshot_data(read_snapshot(str(host.backups / host.newest_backup.name)))
     request = {"snapshot": backup, "until": "3", "stops_at_target": stops_at_target}
-    places = {"data_dir": host.data_dir, "staging": staging_in(host.folder)}
+    staging = staging_in(host.folder)
 
-    archive = run_task("member_replay", state="collected", request=request, **places)["archive"]
+    archive = call_function(increments.collect, staging=staging, **request)["archive"]
 
     assert archive["last_index"] == 5
-    assert [increment.header.last for increment in increments_in(str(places["staging"]))] == bundled
-    assert run_task("member_replay", state="received", sha256=archive["sha256"], **places).ok
-    assert run_task("member_replay", state="received", sha256="0", **places).refusal == "snapshot_damaged"
+    assert [increment.header.last for increment in increments_in(str(staging))] == bundled
+    copy = {"path": staging, "label": "the copy of the increments"}
+    assert call_function(transfers.verify_copy, sha256=archive["sha256"], **copy).ok
+    assert call_function(transfers.verify_copy, sha256="0", **copy).refusal == "snapshot_damaged"
 
 
 def test_nothing_is_bundled_without_increments(host):
     request = {"snapshot": snapshot_data(read_snapshot(str(SNAPSHOT))), "until": "end", "stops_at_target": True}
-    places = {"data_dir": host.data_dir, "staging": staging_in(host.folder)}
+    staging = staging_in(host.folder)
 
-    assert run_task("member_replay", state="collected", request=request, **places)["archive"] is None
+    assert call_function(increments.collect, staging=staging, **request)["archive"] is None
 
 
-@pytest.mark.option("backup_dirs")
 def test_backups_increments_and_the_database_are_described(host):
-    states = run_task("member_replay", data_dir=host.data_dir, backup_dirs=[host.backups, "/absent"])["states"]
+    states = call_function(member_logs.describe, data_dir=host.data_dir, backup_dirs=[host.backups, "/absent"])[
+        "states"
+    ]
 
     reached = {(state["kind"], state["raft_index"], bool(state["restore_from"])) for state in states}
     assert reached == {("backup", 2, True), ("backup", 5, True), ("increment", 5, False), ("database", 6, False)}
 
 
-@pytest.mark.option("archived", "uses_wal")
 def test_search_reads_the_archive_and_then_the_wal(host):
     assert search(host)["found"]["write_count"] == 4
 
