@@ -696,14 +696,23 @@ releases:
         ``unmatched_pattern`` if one of several patterns may match no key.
       - If a directory has files from before and after a past restore, select the
         cluster as ``DIRECTORY@CLUSTER``, also in a drill.
+      - If the role relied on ``ETCDCTL_*`` variables on the hosts or in the play's
+        ``environment``, set its own variables instead. Only the modules and the inventory
+        plugin still read them.
       - In modules, quote numeric keys and passwords, correct invalid ``ETCDCTL_INSECURE_*``
         values, and set ``endpoints`` beside ``ETCDCTL_DISCOVERY_SRV``.
       - Quote ``-e`` values that have spaces, and rename unknown variables that resemble
         a protection.
+      - Remove ``hosts`` and ``handshakes`` from calls of ``status_table`` and ``cluster_findings``,
+        and pass their other options by name.
       - Remove ``restore`` from plays that run regularly, or set a new ``etcd_cluster_restore_again``.
         Repeating it after keys have changed causes ``already_restored``.
       - Replace your calls of internal plugins, and of ``evaluate``, ``role_check``,
         ``log_complaints`` and ``same_release``, with the role or Ansible's own plugins.
+      - Run ``status`` or ``check`` instead of ``etcd_host_info`` and ``etcd_served_certificate``,
+        and ``deploy`` instead of ``member_certificates``. Instead of ``etcd_ca_info``,
+        read a rotation's stage from the CA directory. Replace the lookup ``pem``
+        with ``ansible.builtin.file``, which does not convert files.
       - 'Set ``etcd_cluster_backup_keep: 7`` if the controller should delete backups.
         Give hosts space for daily and recent ones.'
       - To repeat a removal while a member is down or resembles the request, accept
@@ -721,6 +730,9 @@ releases:
         newest backup.
       - Creating the CAs keeps an existing ``.gitignore``, and hides no other files
         from git.
+      - The role's results are no longer corrupted by a password that occurs in them.
+      - etcd_backup - refuse with ``masked_result`` instead of storing a name or record
+        in which Ansible has masked a password.
       - etcd_data_dir_snapshot - give the snapshot the member's last Raft index, so
         that a replay skips no entry.
       - restore - order the clusters in a directory by the record that each restore
@@ -736,6 +748,8 @@ releases:
       minor_changes:
       - A root password file, a list of checksums and the key of a private CA may
         be in UTF-16.
+      - Each call of the role that may change a host is logged in its journal under
+        the identifier ``ansible-quorum.etcd``, without arguments.
       - The error for a cron expression in a schedule gives an example instead of
         a translation.
       - ansible-doc lists the role's common variables once, under the entry point
@@ -744,14 +758,18 @@ releases:
       - etcd_snapshot_restore - add the option ``origin``, and return ``revoked_keys``.
       - rotate_certificates - refuse a misspelled variable that decides which CAs
         remain trusted.
+      - show - the module is public.
       release_summary: No restore, recovery or drill leaves behind a write that a
         reachable file shows, unless you confirm the loss. Before you upgrade, read
         ``docs/reference/upgrade-notes.md``.
       removed_features:
       - The modules ``evaluate``, ``role_check`` and ``etcd_certificate_plan``, the
         filters ``log_complaints`` and ``option_problems``, and the test ``same_release``.
-      - etcd_host_info - the option ``certificates[].authority``. Use ``certificates[].ca``.
-      - etcd_served_certificate - the options for a single certificate. Use ``certificates``.
+      - The role's internal modules, filters and lookups, except ``role_options``,
+        ``role_step`` and ``role_value``. They include ``etcd_host_info``, ``etcd_served_certificate``,
+        ``etcd_ca_info``, ``member_certificates`` and ``pem``.
+      - status_table, cluster_findings - the options ``hosts`` and ``handshakes``,
+        and positional arguments.
       security_fixes:
       - The error for an invalid off-site command does not show its arguments.
     fragments:

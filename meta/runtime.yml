@@ -7,13 +7,11 @@ action_groups:
     - etcd_authentication
     - etcd_backup
     - etcd_cluster_info
-    - etcd_cluster_plan
     - etcd_defrag
     - etcd_downgrade
     - etcd_gate
     - etcd_leader
     - etcd_member
-    - etcd_recovery_plan
     - etcd_restart
     - etcd_role
     - etcd_snapshot
@@ -28,15 +26,36 @@ plugin_routing:
       tombstone:
         removal_version: 1.0.0
         warning_text: Run quorum.etcd.plan, which validates the variables.
+  lookup:
+    pem:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Use ansible.builtin.file, and check certificates with quorum.etcd.given_certificate_check.
   modules:
+    etcd_ca_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Run quorum.etcd.check for expiring CAs. The CA directory shows the stage of a rotation.
     etcd_certificate_plan:
       tombstone:
         removal_version: 1.0.0
         warning_text: Run quorum.etcd.plan, which lists the certificates that are due.
+    etcd_host_info:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Run quorum.etcd.status or quorum.etcd.check, which inspect the hosts.
+    etcd_served_certificate:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Run quorum.etcd.check, which tests the TLS handshakes.
     evaluate:
       tombstone:
         removal_version: 1.0.0
         warning_text: Use ansible.builtin.set_fact and ansible.builtin.assert.
+    member_certificates:
+      tombstone:
+        removal_version: 1.0.0
+        warning_text: Run quorum.etcd.deploy, which issues the certificates of members and managed clients.
     role_check:
       tombstone:
         removal_version: 1.0.0

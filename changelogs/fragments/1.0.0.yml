@@ -9,13 +9,17 @@ minor_changes:
   - rotate_certificates - refuse a misspelled variable that decides which CAs remain trusted.
   - The error for a cron expression in a schedule gives an example instead of a translation.
   - A root password file, a list of checksums and the key of a private CA may be in UTF-16.
+  - show - the module is public.
+  - Each call of the role that may change a host is logged in its journal under the identifier ``ansible-quorum.etcd``, without arguments.
 removed_features:
   - The modules ``evaluate``, ``role_check`` and ``etcd_certificate_plan``, the filters ``log_complaints`` and ``option_problems``, and the test ``same_release``.
-  - etcd_served_certificate - the options for a single certificate. Use ``certificates``.
-  - etcd_host_info - the option ``certificates[].authority``. Use ``certificates[].ca``.
+  - The role's internal modules, filters and lookups, except ``role_options``, ``role_step`` and ``role_value``. They include ``etcd_host_info``, ``etcd_served_certificate``, ``etcd_ca_info``, ``member_certificates`` and ``pem``.
+  - status_table, cluster_findings - the options ``hosts`` and ``handshakes``, and positional arguments.
 security_fixes:
   - The error for an invalid off-site command does not show its arguments.
 bugfixes:
+  - The role's results are no longer corrupted by a password that occurs in them.
+  - etcd_backup - refuse with ``masked_result`` instead of storing a name or record in which Ansible has masked a password.
   - Backups that are uploaded to one directory in the same second do not overwrite each other.
   - restore - order the clusters in a directory by the record that each restore writes, instead of by clocks.
   - restore_keys - after ``allocation_conflict``, the printed command leaves out objects that would create an omitted claim anew.

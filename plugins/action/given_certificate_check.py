@@ -9,13 +9,13 @@ import typing as t
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ..module_utils._functions.etcd_certificate_check import CERTIFICATE
-from ..module_utils._module.option_forms import InvalidOption, parse_options
 from ..module_utils._functions.failures import failure_result
+from ..module_utils._module.certificate_options import CERTIFICATE
+from ..module_utils._module.option_forms import InvalidOption, parse_options
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..plugin_utils._given_certificates import check_given
 
-# The lookup resolves relative paths.
+# A relative path is searched in Ansible's search path, so it must stay relative.
 PATHS = {name: {"type": "str", "required": True} for name in ("certificate", "key", "ca_cert")}
 OPTIONS = {"certificates": {"type": "list", "elements": "dict", "required": True, "options": {**CERTIFICATE, **PATHS}}}
 

@@ -9,13 +9,14 @@ import pkgutil
 import typing as t
 
 from ..module_utils._client.errors import EtcdError
-from ..module_utils._functions.failures import failure_result
+from ..module_utils._functions.failures import exception_result, failure_result
+from ..module_utils._functions.results import Failed
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..plugin_utils import _leases, _steps
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._compat import Loop
-from ..plugin_utils._scope import STEPS
-from ..plugin_utils._step import End, Step
+from ..plugin_utils._scope import STEPS, Scope
+from ..plugin_utils._step import Aborted, End, Step
 from ..plugin_utils._steps import diagnosis, lease
 
 ARGUMENTS = {"name": {"type": "str", "required": True}, "options": {"type": "dict", "default": {}}}
@@ -36,19 +37,31 @@ class ActionModule(Action):
         # An exception, such as that of an unreachable host, is a failure too.
         Loop.previous_item_failed = True
         try:
-            if scope.place.renews_all:
-                lease.renew_all(step)
-            elif scope.renews_lease and not step.on_controller:
-                lease.renew(step)
-            if scope.place.condition:
-                step.when(step.host == scope.place.host(step.run), scope.place.condition)
-            result = function(step, **arguments["options"])
-        except End as end:
-            result = end.result
-        except (Refused, EtcdError) as cause:
-            result = {"failed": True, **failure_result(cause)}
+            result = _run(step, scope, lambda: function(step, **arguments["options"]))
+        except Aborted as aborted:
+            result = aborted.result
         Loop.previous_item_failed = bool(result.get("failed"))
         if result.get("failed") and not self._task.ignore_errors:
             _leases.update(step.host, has_failed=True)
-            result = diagnosis.explain_failure(step, arguments["name"], result)
+            result = dict(diagnosis.explain_failure(step, arguments["name"], result))
         return step.result(result)
+
+
+def _run(step: Step, scope: Scope, function: t.Callable[[], t.Mapping[str, t.Any]]) -> Result:
+    """Returns the result or the failure of a step. Raises Aborted if the run has lost a lease."""
+    try:
+        if scope.place.renews_all:
+            lease.renew_all(step)
+        elif scope.renews_lease and not step.on_controller:
+            lease.renew(step)
+        if scope.place.condition:
+            step.when(step.host == scope.place.host(step.run), scope.place.condition)
+        result = dict(function())
+    except End as end:
+        result = end.result
+    except (Refused, EtcdError) as cause:
+        result = {"failed": True, **failure_result(cause)}
+    except Failed as cause:
+        result = exception_result(cause)
+    step.send_deferred()
+    return result

@@ -10,7 +10,7 @@ class ModuleDocFragment:
 options:
   lease:
     description:
-      - A host lease that this run has acquired with M(quorum.etcd.etcd_host_lease).
+      - A lease that a run of the P(quorum.etcd.etcd_cluster#role) role holds on this host. Other plays omit it.
       - The module keeps renewing the lease while it runs, and stops before the next step if the lease is lost.
     type: dict
     suboptions:
@@ -21,7 +21,7 @@ options:
         required: true
       run_id:
         description:
-          - The C(holder.run_id) that M(quorum.etcd.etcd_host_lease) returned.
+          - The ID of the run that holds the lease.
         type: str
         required: true
       directory:

@@ -11,14 +11,13 @@ version_added: 0.1.0
 author:
   - The quorum.etcd founders (@quorum-etcd)
 description:
-  - Classifies the problems of a cluster, its hosts and its certificates as failures, which require action, or as
-    warnings.
+  - Classifies the problems of a cluster as failures, which require action, or as warnings.
   - Failures are loss of quorum or fault tolerance, a member that is down, an alarm, a nearly full or damaged database,
-    a host that is unreachable or not a member, a failed TLS handshake, an expiring certificate or CA, a failed or
-    overdue scheduled job, a failed rehearsal or off-site copy, and data that differs between members.
+    a host that is unreachable or not a member, a failed rehearsal or off-site copy, and data that differs between
+    members.
   - Warnings are a learner, an even number of voting members, mixed etcd versions, a fragmented database, minor lag,
-    duplicate member names, a member without a host, a version with a known fault, skipped maintenance, and data that
-    could not be compared.
+    duplicate member names, a member without a host, a version with a known fault, and data that could not be compared.
+  - To check the hosts, their certificates and their scheduled jobs too, run the playbook C(quorum.etcd.check).
 options:
   _input:
     description:
@@ -26,24 +25,11 @@ options:
         hosts.
     type: dict
     required: true
-  hosts:
-    description:
-      - The results of M(quorum.etcd.etcd_host_info) for the hosts. Its C(expiry_files) option must list the
-        certificates.
-    type: list
-    elements: dict
-    default: []
   unreachable:
     description:
       - Names of the unreachable hosts.
     type: list
     elements: str
-    default: []
-  handshakes:
-    description:
-      - The results of M(quorum.etcd.etcd_served_certificate), including failed ones.
-    type: list
-    elements: dict
     default: []
   backup_dir:
     description:
@@ -95,19 +81,17 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 
-ModuleResult = t.Mapping[str, t.Any]
-
 
 def cluster_findings(
     cluster: t.Any,
-    hosts: t.Sequence[ModuleResult] = (),
+    *positional: t.Any,
     unreachable: t.Sequence[str] = (),
-    handshakes: t.Sequence[ModuleResult] = (),
     backup_dir: str = "",
     clients: t.Sequence[str] = (),
     foreign: bool = False,
+    **unknown: t.Any,
 ) -> dict[str, t.Any]:
-    """Diagnoses a cluster from module results, and returns its failures, its warnings and a report as text.
+    """Diagnoses a cluster from a result of etcd_cluster_info, and returns its failures, its warnings and a report.
 
     Raises AnsibleFilterError for invalid input.
     """
@@ -116,16 +100,17 @@ def cluster_findings(
     from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import check_text
     from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import FOREIGN, PLAYBOOK
     from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import FAILURE, WARNING
-    from ansible_collections.quorum.etcd.plugins.plugin_utils._observation import from_results
+    from ansible_collections.quorum.etcd.plugins.plugin_utils._observation import from_result, reject_arguments
 
+    reject_arguments("cluster_findings", positional, unknown, removed=["hosts", "handshakes"])
     context = FOREIGN if foreign else PLAYBOOK
     try:
-        fields = {"unreachable": dict.fromkeys(unreachable, ""), "handshakes": handshakes, "context": context}
-        observation = from_results(cluster, hosts, backup_dir, clients, **fields)
+        fields = {"unreachable": dict.fromkeys(unreachable, ""), "context": context}
+        observation = from_result(cluster, backup_dir, clients, **fields)
         findings = diagnose(observation).findings
     except (AttributeError, KeyError, TypeError) as error:
         raise AnsibleFilterError(
-            f"cluster_findings received invalid input ({error}). Pass the results of the quorum.etcd modules."
+            f"cluster_findings received invalid input ({error}). Pass the result of quorum.etcd.etcd_cluster_info."
         ) from error
     return {
         "failures": [finding.text(context) for finding in findings if finding.severity == FAILURE],

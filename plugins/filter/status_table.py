@@ -15,20 +15,13 @@ description:
     member has two alarms. The storage version and quota columns are omitted if they are empty.
   - If authentication is enabled and the cluster cannot process logins, the table shows the unauthenticated status of
     each endpoint instead.
+  - For a report that includes the hosts and their certificates, run the playbook C(quorum.etcd.status).
 options:
   _input:
     description:
       - The result of M(quorum.etcd.etcd_cluster_info), even if it failed because the cluster cannot process logins.
     type: dict
     required: true
-  hosts:
-    description:
-      - The results of M(quorum.etcd.etcd_host_info) for the hosts. Expiring certificates from
-        RV(quorum.etcd.etcd_host_info#module:expiring) and the latest backup from
-        RV(quorum.etcd.etcd_host_info#module:backups) are listed below the table.
-    type: list
-    elements: dict
-    default: []
   backup_dir:
     description:
       - The destination directory of M(quorum.etcd.etcd_backup) on the controller. The rehearsal and off-site copy
@@ -66,11 +59,9 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 
-ModuleResult = t.Mapping[str, t.Any]
-
 
 def status_table(
-    cluster: t.Any, hosts: t.Sequence[ModuleResult] = (), backup_dir: str = "", findings: t.Sequence[str] = ()
+    cluster: t.Any, *positional: t.Any, backup_dir: str = "", findings: t.Sequence[str] = (), **unknown: t.Any
 ) -> str:
     """Returns a table of the members and their findings, as text.
 
@@ -80,10 +71,11 @@ def status_table(
     from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
     from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import status_text
     from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import Finding
-    from ansible_collections.quorum.etcd.plugins.plugin_utils._observation import from_results
+    from ansible_collections.quorum.etcd.plugins.plugin_utils._observation import from_result, reject_arguments
 
+    reject_arguments("status_table", positional, unknown, removed=["hosts"])
     try:
-        observation = from_results(cluster, hosts, backup_dir, findings)
+        observation = from_result(cluster, backup_dir, findings)
         # Only the result of a refused query has `endpoints`.
         if "endpoints" in cluster:
             return status_text(observation, [Finding(cluster["refusal"]["code"], cluster["refusal"]["next_step"])])

@@ -137,9 +137,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.inventory
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, environment_warnings
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import (
     InventoryError,
-    connection_options,
     describe_members,
     inventory_warnings,
+    validate_connection,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data, has_default_value
@@ -170,7 +170,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         self._refuse_unknown(config)
         naming = self._naming()
         try:
-            connection = connection_options(self._configured_connection(config))
+            connection = validate_connection(self._configured_connection(config))
             for warning in environment_warnings(connection):
                 self.display.warning(f"{path}: {warning}")
             cluster = self._load_cluster(path, connection, cache)

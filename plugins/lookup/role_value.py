@@ -15,39 +15,38 @@ description:
   - It works only inside that role. The names and contents of the values are private and can change in any release.
 options:
   _terms:
-    description: The names of the values.
+    description: The name of the value, followed by its arguments if it has any.
     type: list
-    elements: str
+    elements: raw
     required: true
 """
 
 EXAMPLES = r"""
-- name: Show the host from which the role queries the cluster
+- name: Show the changes that the role has yet to make
   ansible.builtin.debug:
     msg: "{{ lookup('quorum.etcd.role_value', 'remaining_moves') }}"
 """
 
 RETURN = r"""
 _raw:
-  description: The values.
+  description: The value.
   type: list
   elements: raw
 """
 
 import typing as t
 
-from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import OPTIONS, Run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inventory_paths import inventory_paths
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]
-    def run(self, terms: list[str], variables: t.Any = None, **_options: t.Any) -> list[t.Any]:
-        if OPTIONS not in variables or not set(terms) <= set(VALUES):
-            raise AnsibleLookupError(f"No value for {terms}. This lookup works only in the role etcd_cluster.")
-        # Ansible evaluates a task's loop even on a host that skips the role.
-        if variables[OPTIONS].get("skipped"):
-            return [[] for _name in terms]
-        run = Run(variables, self._templar.template)
-        return [VALUES[name](run) for name in terms]
+    def run(self, terms: list[t.Any], variables: t.Any = None, **_options: t.Any) -> list[t.Any]:
+        name, *arguments = terms
+        # The role's defaults need this value before there are options.
+        if name == "inventory_paths":
+            return [inventory_paths(*arguments)]
+        # Imported lazily, because the workers that validate the role's arguments need none of its rules.
+        from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import role_value
+
+        return [role_value(name, self._loader, self._templar, variables)]

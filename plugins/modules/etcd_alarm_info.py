@@ -106,15 +106,15 @@ error:
     next_step: Use a user with the root role.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_alarm_info import list_alarms
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:
     module = EtcdModule(argument_spec=CONNECTION, required_together=CONNECTION_TOGETHER, supports_check_mode=True)
-    run_module(module, lambda: list_alarms(module.params))
+    run_module(module, list_alarms)
 
 
 if __name__ == "__main__":

@@ -140,11 +140,30 @@ error:
     next_step: Check username and password.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_authentication
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_authentication import enable
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
+    ACCEPT,
+    CONNECTION,
+    CONNECTION_TOGETHER,
+    WAIT,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:
-    etcd_authentication.main()
+    module = EtcdModule(
+        argument_spec={
+            "state": {"type": "str", "choices": ["enabled"], "default": "enabled"},
+            "root_password": {"type": "str", "required": True, "no_log": True},
+            **ACCEPT,
+            **CONNECTION,
+            **WAIT,
+        },
+        required_together=CONNECTION_TOGETHER,
+        supports_check_mode=True,
+    )
+    run_module(module, enable)
 
 
 if __name__ == "__main__":

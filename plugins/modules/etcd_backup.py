@@ -335,14 +335,28 @@ error:
     next_step: Use a user with the root role.
 """
 
+import typing as t
+
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
     CONNECTION_TOGETHER,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_backup import stage_backup
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_backup import check_room, rehearse_staged, stage_backup
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.results import Outcome
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import KEEP_EMPTY, VERBATIM, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
+
+
+def _run_on_host(staging: str, check_mode: bool, src: str = "", staging_size: int = 0, **options: t.Any) -> Outcome:
+    """Takes a snapshot. For `src`, the action plugin calls this with `staging_size` before its upload, and again after."""
+    if not src:
+        # The other options are for the controller.
+        source = {name: value for name, value in options.items() if name in stage_backup.__annotations__}
+        return stage_backup(staging=staging, check_mode=check_mode, **source)
+    if staging_size:
+        return check_room(staging=staging, size=staging_size, check_mode=check_mode)
+    return rehearse_staged(staging=staging, rehearse_with=options["rehearse_with"])
 
 
 def main() -> None:
@@ -380,7 +394,7 @@ def main() -> None:
         mutually_exclusive=[["src", "data_dir"]],
         supports_check_mode=True,
     )
-    run_module(module, lambda: stage_backup(module.params, module.check_mode))
+    run_module(module, _run_on_host)
 
 
 if __name__ == "__main__":

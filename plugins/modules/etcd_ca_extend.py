@@ -53,8 +53,6 @@ options:
       - The private key in PEM format, to use instead of the key file. Use this for a key that is encrypted with Ansible
         Vault.
     type: str
-seealso:
-  - module: quorum.etcd.etcd_ca_info
 """
 
 EXAMPLES = r"""
@@ -74,12 +72,23 @@ not_after:
   sample: "2036-01-31T12:00:00Z"
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_ca_extend import ARGUMENTS, extend_ca
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_ca_extend import extend_ca
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import VERBATIM, EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:
-    extend_ca(EtcdModule(argument_spec=ARGUMENTS, supports_check_mode=True))
+    module = EtcdModule(
+        argument_spec={
+            "path": {"type": "path", "required": True},
+            "days": {"type": "int", "default": 3650},
+            "expires_within_days": {"type": "float", "default": 30.0},
+            "passphrase": {"type": "str", "no_log": True},
+            "key_content": {"type": "str", "no_log": True, **VERBATIM},
+        },
+        supports_check_mode=True,
+    )
+    run_module(module, extend_ca)
 
 
 if __name__ == "__main__":

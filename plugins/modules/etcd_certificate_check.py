@@ -99,11 +99,20 @@ refusal:
     next_step: Nothing uses these files yet. Correct them first.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_certificate_check
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_certificate_check import check_certificates
+from ansible_collections.quorum.etcd.plugins.module_utils._module.certificate_options import CERTIFICATE
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:
-    etcd_certificate_check.main()
+    module = EtcdModule(
+        argument_spec={
+            "certificates": {"type": "list", "elements": "dict", "required": True, "options": CERTIFICATE},
+        },
+        supports_check_mode=True,
+    )
+    run_module(module, check_certificates)
 
 
 if __name__ == "__main__":

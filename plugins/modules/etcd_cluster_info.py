@@ -567,11 +567,32 @@ error:
     next_step: Start etcd there (systemctl start), or correct endpoints.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_cluster_info
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_cluster_info import describe_cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:
-    etcd_cluster_info.main()
+    module = EtcdModule(
+        argument_spec={
+            "hash": {"type": "bool", "default": False},
+            "count_keys": {"type": "bool", "default": False},
+            "expires_within_days": {"type": "float", "default": 30.0},
+            "desired_members": {
+                "type": "list",
+                "elements": "dict",
+                "options": {
+                    "name": {"type": "str", "required": True},
+                    "peer_urls": {"type": "list", "elements": "str", "required": True},
+                },
+            },
+            **CONNECTION,
+        },
+        required_together=CONNECTION_TOGETHER,
+        supports_check_mode=True,
+    )
+    run_module(module, describe_cluster)
 
 
 if __name__ == "__main__":

@@ -349,11 +349,21 @@ directory:
       sample: []
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_data_dir_info
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_data_dir_info import describe_data_dir
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:
-    etcd_data_dir_info.main()
+    module = EtcdModule(
+        argument_spec={
+            "data_dir": {"type": "path", "required": True},
+            "wal_dir": {"type": "path"},
+            "count_keys": {"type": "bool", "default": False},
+        },
+        supports_check_mode=True,
+    )
+    run_module(module, describe_data_dir)
 
 
 if __name__ == "__main__":

@@ -171,7 +171,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    run_module(module, lambda: provide_snapshot(module.params, module.check_mode))
+    run_module(module, provide_snapshot)
 
 
 if __name__ == "__main__":

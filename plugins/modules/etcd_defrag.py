@@ -199,14 +199,14 @@ error:
     next_step: Use a user with the root role.
 """
 
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_defrag import defragment
+from ansible_collections.quorum.etcd.plugins.module_utils._module.admin_arguments import DISKS, LEASE
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
     CONNECTION_TOGETHER,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_defrag import defragment
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.maintenance import DISKS, LEASE
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
@@ -225,7 +225,7 @@ def main() -> None:
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
-    run_module(module, lambda: defragment(module.params, module.check_mode))
+    run_module(module, defragment)
 
 
 if __name__ == "__main__":

@@ -143,11 +143,31 @@ error:
     next_step: Start etcd there (systemctl start), or correct endpoints.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_gate
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_gate import pass_gate
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
+    ACCEPT,
+    CONNECTION,
+    CONNECTION_TOGETHER,
+    WAIT,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:
-    etcd_gate.main()
+    module = EtcdModule(
+        argument_spec={
+            "state": {"type": "str", "choices": ["stoppable", "running", "started"], "required": True},
+            "name": {"type": "str"},
+            **ACCEPT,
+            **CONNECTION,
+            **WAIT,
+        },
+        required_if=[["state", "stoppable", ["name"]]],
+        required_together=CONNECTION_TOGETHER,
+        supports_check_mode=True,
+    )
+    run_module(module, pass_gate)
 
 
 if __name__ == "__main__":

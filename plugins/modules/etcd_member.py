@@ -454,13 +454,13 @@ error:
       sample: Start etcd there (systemctl start), or correct endpoints.
 """
 
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_member import ensure_member
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
     CONNECTION_TOGETHER,
     WAIT,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_member import ensure_member
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import KEEP_EMPTY, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
@@ -484,7 +484,8 @@ def main() -> None:
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
-    run_module(module, lambda: ensure_member(module.params, module.check_mode))
+    passwords = [module.params[name] for name in ("password", "previous_password") if module.params[name]]
+    run_module(module, ensure_member, masked=passwords)
 
 
 if __name__ == "__main__":

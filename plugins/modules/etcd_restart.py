@@ -68,12 +68,12 @@ options:
     default: true
   run_id:
     description:
-      - The C(holder.run_id) returned by M(quorum.etcd.etcd_host_lease). The module checks it immediately before the
-        restart, and refuses if another run has acquired the host lease.
+      - The ID of the run of P(quorum.etcd.etcd_cluster#role) that holds the host lease. The module checks it
+        immediately before the restart, and refuses if another run has acquired the lease.
     type: str
   change_record:
     description:
-      - Path to the record of a change staged by M(quorum.etcd.member_change). The staged files are activated
+      - Path to the record of a change staged by P(quorum.etcd.etcd_cluster#role). The staged files are activated
         immediately before the restart.
       - If the member does not become healthy, the module restores the previous files, restarts and verifies the member,
         and fails with V(rolled_back), V(rollback_failed) or V(rollback_unsafe). A member that is still starting is not
@@ -82,7 +82,6 @@ options:
     type: path
 seealso:
   - module: quorum.etcd.etcd_gate
-  - module: quorum.etcd.etcd_host_lease
 """
 
 EXAMPLES = r"""
@@ -185,11 +184,31 @@ error:
     next_step: "The full log is on this host: journalctl --unit etcd."
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_restart
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_restart import restart_member
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:
-    etcd_restart.main()
+    module = EtcdModule(
+        argument_spec={
+            "name": {"type": "str", "required": True},
+            "service": {"type": "str", "default": "etcd"},
+            "manifest": {"type": "path"},
+            "data_dir": {"type": "path"},
+            "wait_for_return": {"type": "bool", "default": True},
+            "run_id": {"type": "str"},
+            "change_record": {"type": "path"},
+            **ACCEPT,
+            **CONNECTION,
+            **WAIT,
+        },
+        required_together=CONNECTION_TOGETHER,
+        required_by={"manifest": "data_dir"},
+        supports_check_mode=True,
+    )
+    run_module(module, restart_member)
 
 
 if __name__ == "__main__":

@@ -173,26 +173,35 @@ error:
     next_step: Use a user with the root role.
 """
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.access.permissions import HEX, READWRITE, TEXT
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_role import manage_role
+from ansible_collections.quorum.etcd.plugins.module_utils._module.admin_arguments import ACCESS_OPTIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION_TOGETHER
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_role import (
-    ARGUMENTS,
-    manage_role,
-    option_problem,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EXACT, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:
     module = EtcdModule(
-        argument_spec=ARGUMENTS,
+        argument_spec={
+            "name": {"type": "str", "required": True},
+            "permissions": {
+                "type": "list",
+                "elements": "dict",
+                "options": {
+                    "key": {"type": "str", "no_log": False, **EXACT},
+                    "prefix": {"type": "str", **EXACT},
+                    "range_end": {"type": "str", **EXACT},
+                    "encoding": {"type": "str", "choices": [TEXT, HEX], "default": TEXT},
+                    "access": {"type": "str", "choices": ["read", "write", READWRITE], "required": True},
+                },
+            },
+            **ACCESS_OPTIONS,
+        },
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
-    problem = option_problem(module.params)
-    if problem:
-        module.fail_json(msg=problem, changed=False, done=[])
-    run_module(module, lambda: manage_role(module.params, module.check_mode))
+    run_module(module, manage_role)
 
 
 if __name__ == "__main__":

@@ -380,7 +380,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    run_module(module, lambda: restore_member(module.params, module.check_mode))
+    run_module(module, restore_member)
 
 
 if __name__ == "__main__":

@@ -198,26 +198,33 @@ error:
     next_step: Use a user with the root role.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_user import (
-    ARGUMENTS,
-    manage_user,
-    option_problem,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_user import manage_user
+from ansible_collections.quorum.etcd.plugins.module_utils._module.admin_arguments import ACCESS_OPTIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import KEEP_EMPTY, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 
 def main() -> None:
     module = EtcdModule(
-        argument_spec=ARGUMENTS,
+        argument_spec={
+            "name": {"type": "str", "required": True},
+            "user_password": {"type": "str", "no_log": True, **KEEP_EMPTY},
+            "no_password": {"type": "bool", "default": False, "no_log": False},
+            "update_password": {
+                "type": "str",
+                "choices": ["always", "on_create"],
+                "default": "always",
+                "no_log": False,
+            },
+            "no_password_changes": {"type": "bool", "default": False, "no_log": False},
+            "roles": {"type": "list", "elements": "str"},
+            **ACCESS_OPTIONS,
+        },
         required_together=[["client_cert", "client_key"]],
         required_by={"username": "password"},
         supports_check_mode=True,
     )
-    problem = option_problem(module.params)
-    if problem:
-        module.fail_json(msg=problem, changed=False, done=[])
-    run_module(module, lambda: manage_user(module.params, module.check_mode))
+    run_module(module, manage_user)
 
 
 if __name__ == "__main__":

@@ -7,26 +7,39 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: show
-short_description: "Internal: Print preformatted text"
+short_description: Print preformatted text
 version_added: 0.1.0
 description:
-  - Prints preformatted text, such as a table, line by line and without quoting.
+  - Prints preformatted text, such as a table, line by line and without quoting. M(ansible.builtin.debug) prints it as
+    one JSON string.
+  - It runs on the controller, and prints to standard output without a callback. The text is not in the task's result,
+    and C(no_log) does not hide it.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.info_module
-  - quorum.etcd._building_block
 options:
   text:
     description:
       - The text to print.
     type: str
     required: true
+seealso:
+  - plugin: quorum.etcd.status_table
+    plugin_type: filter
 """
 
 EXAMPLES = r"""
-# Use the quorum.etcd.etcd_cluster role instead.
+- name: Query the cluster
+  quorum.etcd.etcd_cluster_info:
+    endpoints:
+      - http://10.0.0.1:2379
+  register: cluster
+
+- name: Show the cluster status as a table
+  quorum.etcd.show:
+    text: "{{ cluster | quorum.etcd.status_table }}"
 """
 
 RETURN = r"""

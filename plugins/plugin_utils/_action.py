@@ -59,20 +59,19 @@ class Action(ActionBase):  # type: ignore[misc]
             if failed_hosts:
                 return {"failed": True, "msg": f"Stopped because of the failure on {', '.join(failed_hosts)}."}
         if self.context != advice.MODULE:
-            self._add_role_environment()
+            self._buffer_input()
         own_target = Target(self, self._connection, self._play_context, self._templar, variables)
         self._targets = {(variables.get("inventory_hostname"), False): own_target}
         with contextlib.ExitStack() as self._connections:
             result: Result = {**super().run(tmp, task_vars), **self._execute(variables)}
         return self._present_result(result, variables)
 
-    def _add_role_environment(self) -> None:
-        """Tells the task's modules, through their environment, to word advice for the role."""
+    def _buffer_input(self) -> None:
+        """Turns off PYTHONUNBUFFERED on the hosts, with which Python would read a pipelined module byte by byte."""
         environment = self._task.environment or []
         if not isinstance(environment, list):
             environment = [environment]
-        # An unbuffered Python would read a pipelined module one byte at a time.
-        self._task.environment = [*environment, {advice.CONTEXT_VARIABLE: self.context, "PYTHONUNBUFFERED": ""}]
+        self._task.environment = [*environment, {"PYTHONUNBUFFERED": ""}]
 
     def _present_result(self, result: Result, variables: dict[str, t.Any]) -> Result:
         """Returns the result with its advice worded for the context, a failure shortened, and secrets hidden."""

@@ -7,13 +7,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible.plugins.loader import lookup_loader
-
 from ..module_utils._core.records.options import Options
 from ..module_utils._core.role.install.addresses import is_tentative
 from ..module_utils._core.role.run.state import OPTIONS, PREFIX, Run
 from ..module_utils._core.role.tls.certificates import given_certificate_checks
-from ..module_utils._functions.etcd_certificate_check import CERTIFICATE, check_files
+from ..module_utils._functions.etcd_certificate_check import check_files
+from ._pem_files import normalized_text
 
 
 def check_given_options(options: Options, loader: t.Any, templar: t.Any, task_vars: dict[str, t.Any]) -> None:
@@ -29,9 +28,4 @@ def check_given(
     certificates: t.Iterable[t.Mapping[str, t.Any]], loader: t.Any, templar: t.Any, variables: t.Mapping[str, t.Any]
 ) -> None:
     """Verifies certificates and keys that the user provides on the controller. Raises Refused if any is unusable."""
-    lookup = lookup_loader.get("quorum.etcd.pem", loader=loader, templar=templar)
-    defaults = {name: option.get("default") for name, option in CERTIFICATE.items()}
-    check_files(
-        [{**defaults, **certificate} for certificate in certificates],
-        lambda path, kind: lookup.read(path, kind, variables).encode(),
-    )
+    check_files(certificates, lambda path, kind: normalized_text(path, kind, loader, templar, variables).encode())

@@ -5,14 +5,18 @@
 
 from __future__ import annotations
 
+import json
 import typing as t
 
+import yaml
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from ansible.utils.display import Display
 
 from ..module_utils._core.config.host_network import HostNetwork
 from ..module_utils._core.records.discovery import Data, Discovery
 from ..module_utils._core.role.run.operations import Operation
+from ..module_utils._functions import host_discovery
+from ._call import Call
 from ._role_variables import DEFAULT_ADDRESS, RoleVariables
 from ._target import Target
 
@@ -20,16 +24,16 @@ _DEFAULT_ROUTES = {"gather_subset": ["!all", "!min", "network"], "filter": ["ans
 
 
 class HostDiscovery:
-    """A reader of one host's etcd instances and addresses. `facts` collects the facts that its modules return."""
+    """A reader of one host's etcd instances and addresses. `facts` collects the facts that it gathers."""
 
     def __init__(self, target: Target) -> None:
         self._target = target
         self.facts: Data = {}
 
     def instances(self, query: Data, operation: Operation, is_required: bool) -> Discovery:
-        """Returns the result of member_discovery_info, which is empty if the host is unreachable and not required."""
+        """Returns the result of a discovery, which is empty if the host is unreachable and not required."""
         try:
-            return t.cast(Discovery, self._run("quorum.etcd.member_discovery_info", query))
+            return discover(self._call, query)
         except AnsibleConnectionFailure:
             if is_required:
                 raise
@@ -54,16 +58,41 @@ class HostDiscovery:
         if not (discovery and needs_address) or network.default_address(must_be_local=True):
             return network
 
-        self._run("ansible.legacy.setup", _DEFAULT_ROUTES)
+        gathered = _unless_failed(self._target.run("ansible.legacy.setup", _DEFAULT_ROUTES, check_mode=True))
+        self.facts.update(gathered.get("ansible_facts", {}))
         facts = {name.replace("ansible_", "", 1): value for name, value in self.facts.items()}
         gathered_address = variables.evaluate(DEFAULT_ADDRESS, {"ansible_host": "", "ansible_facts": facts})
         return HostNetwork(interfaces, login_address, gathered_address)
 
-    def _run(self, module: str, arguments: Data) -> Data:
-        """Runs a module in check mode, and collects its facts. Raises AnsibleActionFail if it fails."""
-        set_arguments = {name: value for name, value in arguments.items() if value is not None}
-        result = self._target.run(module, set_arguments, check_mode=True)
-        if result.get("failed"):
-            raise AnsibleActionFail(f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip())
-        self.facts.update(result.get("ansible_facts", {}))
-        return result
+    def _call(self, call: Call[t.Mapping[str, t.Any]]) -> Data:
+        return _unless_failed(self._target.call([call.request(may_write=False)])[0])
+
+
+def discover(run: t.Callable[[Call[t.Mapping[str, t.Any]]], t.Mapping[str, t.Any]], query: Data) -> Discovery:
+    """Discovers a host's etcd instances with `run`, and parses the YAML files that it finds, which a host cannot.
+
+    A manifest can name another file, so the call is repeated until no file is left unparsed.
+    """
+    arguments = {name: value for name, value in query.items() if value is not None}
+    documents: Data = {}
+    while True:
+        found = run(Call(host_discovery.discover, **arguments, documents=documents))
+        if not found.get("unparsed"):
+            return t.cast(Discovery, found)
+        documents.update({path: _parse_yaml(text) for path, text in found["unparsed"].items()})
+
+
+def _parse_yaml(text: str) -> t.Any:
+    """Returns a YAML document as JSON-compatible values, or None if it is invalid."""
+    try:
+        return json.loads(json.dumps(yaml.safe_load(text.encode()), default=str))
+    except (yaml.YAMLError, TypeError, ValueError):
+        # etcd and the kubelet cannot start with an invalid file either, so it counts as empty.
+        return None
+
+
+def _unless_failed(result: Data) -> Data:
+    """Returns a result. Raises AnsibleActionFail if it is a failure."""
+    if result.get("failed"):
+        raise AnsibleActionFail(f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip())
+    return result

@@ -19,6 +19,7 @@ from urllib.parse import quote, unquote
 from ansible import constants, context
 
 from ..module_utils._core.deploy.run_lease import Holder
+from ..module_utils._core.records.hosts import FlushPaths
 from ..module_utils._operations.host.atomic import replace_file
 from ..module_utils._operations.lease.controller import current_run
 from ._compat import play_of
@@ -43,8 +44,8 @@ class Held(t.NamedTuple):
     staging_dir: str = ""
     # A step on this host has failed the run.
     has_failed: bool = False
-    # The `paths` and `trees` to flush to disk when the lease is released.
-    flush: dict[str, list[str]] | None = None
+    # What to flush to disk when the lease is released.
+    flush: FlushPaths | None = None
     # Whether a failure to flush fails the run.
     requires_flush: bool = True
     # The run's copy of the snapshot to restore, which the cleanup must delete until staging has begun.

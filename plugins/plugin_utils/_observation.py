@@ -1,11 +1,13 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The conversion of the module results that a filter receives to the input of the cluster diagnosis."""
+"""Parts of the input of the cluster diagnosis that need the controller: for the role's reports and the filters."""
 
 from __future__ import annotations
 
 import typing as t
+
+from ansible.errors import AnsibleFilterError
 
 from ..module_utils._core.backup.backups import HostBackups, backups_on, newest_of_cluster
 from ..module_utils._core.diagnosis.observation import Observation, Result
@@ -26,9 +28,21 @@ def all_backups(hosts: t.Sequence[Result], backup_dir: str) -> list[HostBackups]
     return [*backups, *controller_backups(backup_dir, newest, owner)]
 
 
-def from_results(
-    cluster: Result, hosts: t.Sequence[Result], backup_dir: str, messages: t.Iterable[str], **fields: t.Any
-) -> Observation:
-    """Returns the observation for results of etcd_cluster_info and etcd_host_info. Each message becomes a finding."""
+def from_result(cluster: Result, backup_dir: str, messages: t.Iterable[str], **fields: t.Any) -> Observation:
+    """Returns the observation for a result of etcd_cluster_info. Each message becomes a finding."""
     others = [Finding("other", message) for message in messages]
-    return Observation(cluster, hosts, backups=all_backups(hosts, backup_dir), others=others, **fields)
+    return Observation(cluster, backups=all_backups((), backup_dir), others=others, **fields)
+
+
+def reject_arguments(name: str, positional: t.Sequence[t.Any], unknown: t.Collection[str], removed: list[str]) -> None:
+    """Raises AnsibleFilterError if the filter `name` has received positional arguments or unknown options.
+
+    The first position was that of a `removed` option, so no positional argument can keep its meaning.
+    """
+    if positional or set(unknown) & set(removed):
+        raise AnsibleFilterError(
+            f"{name} no longer takes {' or '.join(removed)}, and takes its other options only by name. "
+            "For a report that includes the hosts, run quorum.etcd.status or quorum.etcd.check."
+        )
+    if unknown:
+        raise AnsibleFilterError(f"{name} has no option {', '.join(unknown)}.")

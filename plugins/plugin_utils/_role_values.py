@@ -7,14 +7,50 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible.errors import AnsibleError
+
+from ..module_utils._core.config.environment import environment_of, is_one_line
+from ..module_utils._core.options import etcd_settings
 from ..module_utils._core.role.clients import clients
 from ..module_utils._core.role.existing import adoption
 from ..module_utils._core.role.install import files
 from ..module_utils._core.role.run import conditions, group, reachability, requests, sequence
-from ..module_utils._core.role.run.state import Run
+from ..module_utils._core.role.run.state import OPTIONS, Run
 from ..module_utils._core.role.tls import signing
 from . import _leases
+from ._bundle import job_program
 from ._compat import Loop
+from ._pem_files import read_pem
+
+
+def role_value(name: str, loader: t.Any, templar: t.Any, variables: t.Mapping[str, t.Any]) -> t.Any:
+    """Returns a value of VALUES or GIVEN_FILES for the task that has these variables. Raises AnsibleError."""
+    if OPTIONS not in variables or name not in {*VALUES, *GIVEN_FILES}:
+        raise AnsibleError(f"No value for {name}. This lookup works only in the role etcd_cluster.")
+    # Ansible evaluates a task's loop even on a host that skips the role.
+    if variables[OPTIONS].get("skipped"):
+        return []
+    run = Run(variables, templar.template)
+    if name in VALUES:
+        return VALUES[name](run)
+    kind, options = GIVEN_FILES[name]
+    return [read_pem(str(variables[OPTIONS][option]), kind, loader, templar, variables) for option in options]
+
+
+def settings_as_environment(settings: t.Mapping[t.Any, t.Any], release: str = "") -> dict[str, str]:
+    """Returns etcd settings as the ETCD_* variables of an etcd release. Raises AnsibleError unless all are plain."""
+    settings = etcd_settings.convert(settings)
+    for name, value in settings.items():
+        elements = value if isinstance(value, (list, tuple)) else [value]
+        if not all(map(is_one_line, elements)):
+            raise AnsibleError(f"the setting {name} must be a plain value on a single line, not {value!r}")
+    return environment_of(settings, release)
+
+
+def _environment(run: Run) -> dict[str, str]:
+    """Returns the variables of the member's settings file."""
+    release = run.desired["version"] or run.observed["version"] or ""
+    return {**settings_as_environment(run.desired["settings"], release), **files.extra_environment(run)}
 
 
 def _leased_hosts_after_failure(_run: Run) -> list[str]:
@@ -36,8 +72,9 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "client_targets": clients.client_targets,
     "client_updates": clients.client_updates,
     "connection": lambda run: group.connection(run, run.host),
-    "extra_environment": files.extra_environment,
+    "environment": _environment,
     "has_clients": clients.has_clients,
+    "job_program": lambda _run: job_program(),
     "keeps_certificates": adoption.keeps_certificates,
     "lacks_ca_keys": signing.lacks_keys,
     "leased_after_failure": _leased_hosts_after_failure,
@@ -48,4 +85,9 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "plan_is_current": lambda run: conditions.is_first_plan_current(run, _previous_lease_holders()),
     "previous_item_failed": lambda _run: Loop.previous_item_failed,
     "remaining_moves": sequence.planned_moves,
+}
+# The values that are the texts of the user's files: their kind, and the options that have their paths.
+GIVEN_FILES = {
+    "given_certificates": ("certificate", ("server_cert", "peer_cert", "client_cert")),
+    "given_keys": ("key", ("server_key", "peer_key", "client_key")),
 }

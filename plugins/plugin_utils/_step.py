@@ -1,43 +1,38 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The API for the role's steps: read the run's state, run modules on the host, and end the task."""
+"""The API for the role's steps: read the run's state, run functions on the host, and end the task."""
 
 from __future__ import annotations
 
 import contextlib
+import itertools
 import typing as t
 
 from ansible.plugins.loader import lookup_loader
 
 from ..module_utils._client.errors import EtcdError
 from ..module_utils._core.output.report import refusal_result
-from ..module_utils._core.refusals.advice import PROBE_VARIABLE
+from ..module_utils._core.records.connection import ConnectionOptions
 from ..module_utils._core.refusals.failure import Failure
 from ..module_utils._core.refusals.refusal import Refusal, combine_refusals
-from ..module_utils._core.role.run.group import connection, lost_vote_ids
+from ..module_utils._core.role.run.group import connection
 from ..module_utils._core.role.run.state import Run
-from ..module_utils._core.state.votes import LOST_VOTES_VARIABLE
-from ..module_utils._functions.failures import failure_result as error_result
+from ..module_utils._functions import commands, host_cleanup, probes
+from ..module_utils._functions.failures import failure_result
 from ..module_utils._operations.backup.encrypted import Identity
 from . import _plaintext
-from ._action import Action, Result, show
-from ._compat import as_data
+from ._action import Action, show
+from ._call import Call
+from ._compat import Data, as_data
+from ._pem_files import read_pem
 from ._progress import progress
 from ._scope import Scope
+from ._staging import Staging
+from ._target import Target, call_in_process
 
-
-class Call(t.NamedTuple):
-    """A module and its arguments. A name without dots is a module of this collection."""
-
-    module: str
-    args: t.Mapping[str, t.Any]
-    # Forces check mode. Nothing turns it off.
-    check_mode: bool = False
-    # Whether a failure of the module ends the step.
-    required: bool = True
-    # Another host than that of the step. The module can only read there.
-    host: str = ""
+Result = t.Mapping[str, t.Any]
+Returned = t.TypeVar("Returned", bound=Result)
 
 
 class End(Exception):
@@ -45,11 +40,25 @@ class End(Exception):
 
     def __init__(self, result: Result) -> None:
         super().__init__()
-        self.result = result
+        self.result = dict(result)
+
+
+class Aborted(Exception):
+    """The exception for the failure of a deferred call. Unlike End, no step may handle it."""
+
+    def __init__(self, result: Result) -> None:
+        super().__init__()
+        self.result = dict(result)
+
+
+class _Deferred(t.NamedTuple):
+    host: str
+    call: Call[Result]
+    on_success: t.Callable[[], None]
 
 
 class Step:
-    """One task's execution of a step. Runs modules within its scope, and collects their changes, diffs and warnings."""
+    """One task's execution of a step. Runs calls within its scope, and collects their changes, diffs and warnings."""
 
     def __init__(self, action: Action, variables: dict[str, t.Any], scope: Scope) -> None:
         self._action = action
@@ -65,10 +74,11 @@ class Step:
         self.may_write = scope.writes and not is_read_only
         self.changed = False
         self._collected: dict[str, list[t.Any]] = {"because": [], "diff": [], "warnings": []}
-        self._facts: Result = {}
-        self._notes: Result = {}
+        self._facts: Data = {}
+        self._notes: Data = {}
+        self._deferred: _Deferred | None = None
 
-    def result(self, returned: t.Mapping[str, t.Any]) -> Result:
+    def result(self, returned: Result) -> Data:
         """Returns the task's result: what the step has returned, with the changes, diffs and warnings of its calls."""
         # `returned` may be the result of an earlier task. Only Ansible itself may report a task as skipped.
         replaced = (*self._collected, "ansible_facts", "ran_on", "skipped", "skip_reason")
@@ -110,7 +120,7 @@ class Step:
 
     def fail(self, failure: Failure) -> t.NoReturn:
         error = EtcdError(failure.code, failure.message, next_step=failure.next_step)
-        raise End({"failed": True, **error_result(error)})
+        raise End({"failed": True, **failure_result(error)})
 
     def warn(self, message: str) -> None:
         self._collected["warnings"].append(message)
@@ -118,7 +128,7 @@ class Step:
     show = staticmethod(show)
 
     def add_plan(self, text: str) -> None:
-        """Marks the task as changed and shows `text` as its diff, for a change that no module has planned."""
+        """Marks the task as changed and shows `text` as its diff, for a change that no call has planned."""
         self.changed = True
         self._collected["diff"].append({"prepared": text})
 
@@ -134,55 +144,135 @@ class Step:
                 diff["prepared"] += text
                 return
 
-    def etcd(self, module: str, **args: t.Any) -> Call:
-        """Returns a call of a module, with the options that connect it to the cluster. Does not run the call."""
-        return Call(module, {**connection(self.run, self.host), **args})
+    @property
+    def context(self) -> str:
+        """For whom advice is worded."""
+        return str(self._action.context)
 
-    def call(self, call: Call) -> Result:
-        """Runs a module, and returns its result. The failure of a required call ends the step.
+    @property
+    def connection(self) -> ConnectionOptions:
+        """The argument with which a function on the step's host connects to the cluster."""
+        return connection(self.run, self.host)
 
-        The module runs in check mode if the step may not write, or the call requests check mode or another host.
+    @property
+    def is_local(self) -> bool:
+        """Whether the step's host is the controller, also if the inventory names it."""
+        return self.on_controller or self._target().connection.transport == "local"
+
+    def call(self, call: Call[Returned]) -> Returned:
+        """Runs a function, and returns its result. The failure of a required call ends the step.
+
+        The function runs in check mode if the step may not write, or the call requests check mode or another host.
         """
-        only_reads = call.check_mode or bool(call.host) or not self.may_write
-        return self._collect(self._execute(call, only_reads), call.required)
+        return t.cast(Returned, self.calls(call)[0])
 
-    def probe(self, call: Call) -> Result:
-        """Runs a module in check mode, without adding its changes, diffs and warnings to the task's."""
-        # Newer versions of Ansible collect a module's warnings before the action sees its result.
-        with self.environment(**{PROBE_VARIABLE: "1"}):
-            result = self._execute(call, check_mode=True)
-        return self._collect({**result, "changed": False, "warnings": []}, call.required)
+    def calls(self, *calls: Call[Result]) -> list[Data]:
+        """Runs the calls in order, like `call`. Successive calls on one host share a start of Python."""
+        results = []
+        for _host, group in itertools.groupby(calls, lambda call: call.host):
+            same_host = list(group)
+            results += [self.collect(result, call.required) for call, result in zip(same_host, self.start(*same_host))]
+        return results
 
-    def calls(self, *calls: Call) -> list[Result]:
-        """Runs the calls in order, and returns their results. Fails with the first required call that fails."""
-        return [self.call(call) for call in calls]
+    def probe(self, call: Call[Returned]) -> Returned:
+        """Runs a function in check mode, without adding its changes, diffs and warnings to the task's."""
+        (result,) = self.start(call.in_check_mode())
+        return t.cast(Returned, self.collect({**result, "changed": False, "warnings": []}, call.required))
 
-    def query(self, *argv: str, required: bool = True, **args: t.Any) -> Result:
-        """Runs a command that changes nothing, also in check mode. Its output is untranslated."""
-        with self.environment(LC_ALL="C"):
-            result = self._execute(Call("ansible.legacy.command", {"argv": list(argv), **args}), check_mode=False)
-        # Without an exit code, the command has not run.
-        return self._collect({**result, "changed": False}, required or "rc" not in result)
+    def start(self, *calls: Call[Result]) -> list[Data]:
+        """Runs calls on one host until a required one fails, and returns their results without collecting them.
 
-    def command(self, *argv: str, changes: bool = True, **args: t.Any) -> Result:
+        The controller runs them in this process.
+        """
+        host = calls[0].host
+        if self.on_controller and not host:
+            self._notes["ran_on"] = "localhost"
+            return call_in_process([call.request(self.may_write) for call in calls], self.context)
+        if host or not (self._deferred and self._deferred.host == self.host):
+            self.send_deferred()
+        return self._send(self._target(host), calls)
+
+    def start_separately(self, call: Call[Result], describe: t.Callable[[], str]) -> Data:
+        """Runs a call like `start`, but in a new process even on the controller. `describe` gives its progress."""
+        with progress(describe):
+            return self._target().call([call.request(self.may_write)])[0]
+
+    def defer(self, call: Call[Result], on_success: t.Callable[[], None]) -> None:
+        """Lets a call join the next start on the step's host. It precedes anything else that the step runs."""
+        self.send_deferred()
+        self._deferred = _Deferred(self.host, call, on_success)
+
+    def send_deferred(self) -> None:
+        """Runs any deferred call now. Raises Aborted if it fails."""
+        if self._deferred:
+            with self.on(self._deferred.host):
+                self._send(self._target(), ())
+
+    def collect(self, result: Result, required: bool = True) -> Data:
+        """Moves a result's warnings and diff to the step, and returns the rest. A `required` failure ends the step."""
+        self._collected["warnings"] += result.get("warnings", ())
+        diff = result.get("diff")
+        if result.get("changed"):
+            self.changed = True
+            if isinstance(diff, list):
+                self._collected["diff"] += diff
+            elif diff:
+                self._collected["diff"].append(diff)
+        rest = {name: value for name, value in result.items() if name not in ("invocation", "warnings", "diff")}
+        if required and result.get("failed"):
+            raise End(rest)
+        return rest
+
+    def module(self, name: str, args: Data, required: bool = True, check_mode: bool = False, host: str = "") -> Data:
+        """Runs a module, such as ansible.builtin.apt, like `call`. The play's `module_defaults` apply to it."""
+        self.send_deferred()
+        arguments: Data = {}
+        # The user may have set a lock timeout for apt, for example.
+        for defaults in self.task.module_defaults or ():
+            if name in defaults:
+                arguments.update(self._action._templar.template(defaults[name]).items())
+        arguments.update({key: value for key, value in args.items() if value is not None})
+        target = self._target(host)
+        only_reads = check_mode or bool(host) or not self.may_write
+        with self._showing_progress(target):
+            result = target.run(name.replace("ansible.builtin.", "ansible.legacy."), arguments, only_reads)
+        # Ansible attributes the result and its facts to the task's host.
+        if target.connection is self._action._connection:
+            self._facts.update(result.get("ansible_facts", {}))
+        # Ansible itself treats an exit code as a failure.
+        return self.collect({**result, "failed": bool(result.get("failed") or result.get("rc"))}, required)
+
+    def staging(self, host: str = "", **options: str) -> Staging:
+        """Returns the context for the transfer of a file to or from the step's host, or another one."""
+        self.send_deferred()
+        return self._target(host).staging(**options)
+
+    def query(self, *argv: str, required: bool = True) -> commands.Completed:
+        """Runs a command that changes nothing, also in check mode."""
+        return self._run_command(Call(commands.query, argv=list(argv)), required)
+
+    def command(self, *argv: str, changes: bool = True, required: bool = True) -> commands.Completed:
         """Runs a command if the step may write. With `changes=False`, the caller reports any change."""
-        self.changed |= changes
         if not self.may_write:
+            self.changed |= changes
             return {"rc": 0, "stdout": "", "stderr": ""}
-        return self.query(*argv, **args)
+        return self._run_command(Call(commands.run, argv=list(argv), changes=changes), required)
 
     def remove(self, *paths: str) -> list[str]:
         """Deletes files or directories on the step's host, and returns the paths that existed."""
-        return list(self.call(Call("host_cleanup", {"paths": list(paths)}))["deleted"])
+        return self.call(Call(host_cleanup.clean_up, paths=list(paths)))["deleted"]
 
     def free_bytes(self, path: str) -> int:
-        return int(self.query("df", "--block-size=1", "--output=avail", path)["stdout_lines"][-1])
+        return self.call(Call(probes.free_space, directory=path))["free"]
 
-    def lookup(self, name: str, term: str, **options: t.Any) -> str:
-        """Runs the lookup plugin `name` for one term, and returns the result as text."""
-        plugin = lookup_loader.get(name, loader=self._action._loader, templar=self._action._templar)
-        variables = {**self.variables, "ansible_search_path": self.task.get_search_path()}
-        return str(plugin.run([term], variables=variables, **options)[0])
+    def vaulted_text(self, path: str) -> str:
+        """Returns the text of a file on the controller that is in Ansible Vault. It is decrypted in memory only."""
+        plugin = lookup_loader.get("ansible.builtin.file", loader=self._action._loader, templar=self._action._templar)
+        return str(plugin.run([path], variables=self._search_variables(), rstrip=False)[0])
+
+    def ca_bundle(self, path: str) -> str:
+        """Returns the normalized text of a CA bundle on the controller."""
+        return read_pem(path, "bundle", self._action._loader, self._action._templar, self._search_variables())
 
     def identity(self) -> Identity:
         """Returns the age identity that decrypts backups."""
@@ -200,7 +290,7 @@ class Step:
 
     @contextlib.contextmanager
     def environment(self, **variables: str) -> t.Iterator[None]:
-        """Sets environment variables for the modules that run within the block."""
+        """Sets environment variables for what runs on a host within the block."""
         before = self.task.environment
         self.task.environment = [*(before or ()), as_data(variables)]
         try:
@@ -221,7 +311,7 @@ class Step:
 
     @contextlib.contextmanager
     def secret(self) -> t.Iterator[None]:
-        """Keeps what the modules read and write out of diffs and verbose output."""
+        """Keeps what Ansible's modules read and write out of diffs and verbose output."""
         before = self.task.no_log, self.task.diff
         self.task.no_log = True
         self.task.diff = False
@@ -230,66 +320,45 @@ class Step:
         finally:
             self.task.no_log, self.task.diff = before
 
-    def _arguments(self, call: Call) -> Result:
-        """Returns the call's arguments that are not None, merged over the play's `module_defaults`."""
-        name = _full_name(call.module).replace("ansible.legacy.", "ansible.builtin.")
-        arguments: Result = {}
-        # The user may have set a lock timeout for apt, for example.
-        for defaults in self.task.module_defaults or ():
-            if name in defaults:
-                arguments.update(self._action._templar.template(defaults[name]).items())
-        arguments.update({key: value for key, value in call.args.items() if value is not None})
-        return arguments
+    def _search_variables(self) -> Data:
+        return {**self.variables, "ansible_search_path": self.task.get_search_path()}
 
-    def _execute(self, call: Call, check_mode: bool) -> Result:
-        """Runs the call on its host while showing progress, and returns the raw result."""
-        if call.host:
-            target = self._action.target(call.host)
-        elif self.on_controller:
+    def _run_command(self, call: Call[commands.Completed], required: bool) -> commands.Completed:
+        result = self.call(call.optional(not required))
+        if "rc" not in result:
+            # Python has not started, so nothing is known about the command.
+            raise End(result)
+        return result
+
+    def _target(self, host: str = "") -> Target:
+        """Returns the target for another host, or else for the step's own, which is noted unless it is the task's."""
+        if host:
+            return self._action.target(host)
+        if self.on_controller:
             target = self._action.controller
         else:
             target = self._action.target(self.host, self._place.is_ca_host)
-        host = target.variables["inventory_hostname"]
-        with progress(lambda: f"{self.task.name}: in progress on {host}"), self._sharing_lost_votes(call):
-            result = target.run(_full_name(call.module), self._arguments(call), check_mode)
-        # Ansible attributes the result and its facts to the task's host.
-        if target.connection is self._action._connection:
-            self._facts.update(result.get("ansible_facts", {}))
-        elif not call.host:
-            self._notes["ran_on"] = host
-        return result
+        if target.connection is not self._action._connection:
+            self._notes["ran_on"] = target.variables["inventory_hostname"]
+        return target
 
-    def _sharing_lost_votes(self, call: Call) -> t.ContextManager[None]:
-        """Returns a context that tells a module which members have lost their vote, if it queries the cluster.
+    def _showing_progress(self, target: Target) -> t.ContextManager[None]:
+        return progress(lambda: f"{self.task.name}: in progress on {target.variables['inventory_hostname']}")
 
-        Such a module cannot read the members' databases itself.
-        """
-        member_ids = lost_vote_ids(self.run) if "endpoints" in call.args else []
-        if not member_ids:
-            return contextlib.nullcontext()
-        return self.environment(**{LOST_VOTES_VARIABLE: " ".join(member_ids)})
-
-    def _collect(self, result: Result, required: bool = True) -> Result:
-        """Moves a result's warnings and diff to the step, and returns the rest. A `required` failure ends the step."""
-        result.pop("invocation", None)
-        self._collected["warnings"] += result.pop("warnings", ())
-        diff = result.pop("diff", None)
-        if result.get("changed"):
-            self.changed = True
-            if isinstance(diff, list):
-                self._collected["diff"] += diff
-            elif diff:
-                self._collected["diff"].append(diff)
-        # Ansible itself treats an exit code as a failure.
-        if required and (result.get("failed") or result.get("rc")):
-            raise End({**result, "failed": True})
-        return result
+    def _send(self, target: Target, calls: t.Sequence[Call[Result]]) -> list[Data]:
+        """Runs any deferred call and then the calls in one start of Python. Returns the results of the latter."""
+        deferred, self._deferred = self._deferred, None
+        requests = [call.request(self.may_write) for call in (*([deferred.call] if deferred else ()), *calls)]
+        with self._showing_progress(target):
+            results = target.call(requests)
+        if deferred:
+            if results[0].get("failed"):
+                raise Aborted(results[0])
+            deferred.on_success()
+            del results[0]
+        return results
 
 
-def without_failure(result: Result) -> Result:
+def without_failure(result: Result) -> Data:
     """Returns the result without the fields that would fail the task, so that a later task can evaluate it."""
     return {name: value for name, value in result.items() if name not in ("failed", "exception")}
-
-
-def _full_name(module: str) -> str:
-    return module if "." in module else f"quorum.etcd.{module}"

@@ -39,7 +39,7 @@ _CONNECTION = ("inventory_hostname", "ansible_host", "ansible_port")
 def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[str, str]) -> Data:
     """Returns the directories that may have the cluster's CAs and backups, or {} if only the defaults can.
 
-    `variables` are those of the task, and `paths` is the result of the filter inventory_paths.
+    `variables` are those of the task, and `paths` is the result of `inventory_paths`.
     """
     hosts = [variables["hostvars"][host] for host in variables["groups"][options["group"]]]
     inventory = _describe_inventory(options, hosts, variables["ansible_inventory_sources"], paths)

@@ -30,10 +30,7 @@ from tests.support.fast_yaml import load_yaml
 COLLECTION = "quorum.etcd"
 ROOT = Path(__file__).resolve().parents[2]
 # These internal modules have only a short description, and no ansible-test target.
-PRIVATE_PLUGINS = frozenset(
-    {"ca_files", "expired_certificates", "host_cleanup", "role_step", "root_password_reset"}
-    | {"member_backups", "member_data", "member_keys", "member_replay"}
-)
+PRIVATE_PLUGINS = frozenset({"host_functions", "role_step"})
 KEYWORDS = {*Task.fattributes, *Block.fattributes, *Play.fattributes, "local_action", "register"}
 SAMPLES: Mapping[str, Any] = {
     "bool": True,

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The results that modules return to the recorder. Those in recording/results come from real runs."""
+"""The results that functions and modules return to the recorder. Those in recording/results come from real runs."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.ver
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.contents import describe_snapshot
 
 RECORDED = Path(__file__).with_name("recording") / "results"
-# The temporary files that modules leave on their host.
+# The temporary files that functions get, and leave on their host.
+STAGING = "/staging/etcd-backup.db"
 REPLAYED = "/staging/replay/etcd-backup.db"
 _SNAPSHOT = next(Path(__file__).parents[1].glob("unit/stored_formats/fixtures/cc66e10/backups/*.db"))
 _DESCRIBED = describe_snapshot(read_snapshot(str(_SNAPSHOT), counts_keys=True))
@@ -51,41 +52,54 @@ ARCHIVE = {
 NO_LOGS = {"logs": [], "states": [], "earlier": {"records": [], "saved": [], "initial_revision": None}}
 _COMPARED = {"changed": False, "difference": "", "gap": "", "history": {"compacted": 0, "records": [], "creation": ""}}
 PLANNED_WRITES = "/staging/keys/etcd-backup.db"
+KEPT = {"member_replay": REPLAYED, "increments": BUNDLE, "transfers": BUNDLE, "member_keys": PLANNED_WRITES}
 _KEYS = {"outcomes": {}, "conflicts": []}
 _CHANGED = {"changed": True}
-# The results that are not recorded: of Ansible's modules, of host_copy, which wraps one of them, and of the modules
-# that the recorded playbooks do not call.
+_UNCHANGED = {"changed": False}
+FREE = 10**12
+# The files of which the steps call several functions. For the others, a variant is the argument `state`, if any.
+_WITH_SEVERAL = {
+    *("client_files", "etcd_backup", "expired_certificates", "host_lease", "member_backups", "member_change"),
+    *("member_data", "member_keys", "member_replay_search", "member_service", "probes", "transfers"),
+}
+# The results that are not recorded: of Ansible's modules, and of the functions that the recorded playbooks do not call.
 WRITTEN = {
-    **dict.fromkeys(("apt", "copy", "file", "package", "replace", "systemd_service"), _CHANGED),
-    "command": {"changed": True, "rc": 0, "stdout": "", "stderr": ""},
+    **dict.fromkeys(("apt", "copy", "file", "get_url", "package", "replace", "systemd_service"), _CHANGED),
     "setup": {"ansible_facts": {"ansible_pkg_mgr": "apt"}},
     "ping": {"ping": "pong"},
-    "slurp": {"content": "c2VjcmV0"},
-    "stat": {"stat": {"exists": False}},
-    "wait_for": {},
+    "commands": {"rc": 0, "stdout": "", "stderr": ""},
+    "probes read_file": {"content": "c2VjcmV0"},
+    "probes free_space": {"free": FREE},
+    "probes await_port": {},
+    "transfers": _UNCHANGED,
+    "transfers describe_copy": {"size": None, "sha256": "", "free": FREE},
+    "transfers place": _CHANGED,
+    "transfers stage_for_fetch": {"changed": False, "staged_size": 1},
+    "client_files request_reload": _CHANGED,
+    "etcd_backup check_room": {"changed": False, "rehearsed": False},
+    "etcd_backup rehearse_staged": {"changed": False, "rehearsed": True},
     "etcd_ca_extend": {"changed": True, "not_after": "2037-01-01T00:00:00Z"},
     "etcd_certificate_check": {},
-    "expired_certificates": {"changed": True, "signed": []},
-    "host_copy": {"changed": True, "dest": "/copy"},
+    "expired_certificates sign": {"signed": []},
+    "expired_certificates install": _CHANGED,
+    "increments": {"changed": False, "archive": ARCHIVE},
     "inventory_variables": {"changed": True, "files": ["group_vars/etcd.yml"], "text": ""},
     "member_backups": {"changed": False, "backups": [], "file": None, "problem": ""},
-    "member_backups described": {"changed": False, "snapshot": None},
+    "member_backups describe": {"changed": False, "snapshot": None},
     "member_data count_keys": {"changed": False, "key_count": 0},
     "member_data digest": {"changed": False, "digests": {}, "damage": "", "problem": ""},
     "member_data origin": {"changed": False, "was_copied": None},
-    "member_data keep_as": {"changed": False, "kept": [], "diff": {}},
+    "member_data keep": {"changed": False, "kept": [], "diff": {}},
     "member_data remove_leftovers": {"changed": False, "disks": [], "diff": {}},
-    "member_service dependents_recorded": {"changed": False},
-    "member_keys planned": {**_KEYS, "changed": False, "owned": [], "managers": {}, "staged": PLANNED_WRITES},
-    "member_keys saved": {"changed": False},
-    "member_keys searched": {"changed": False, "found": EMPTY_HISTORY},
-    "member_keys written": {**_KEYS, "changed": True, "has_stayed": True},
-    "member_replay": {"changed": False, **NO_LOGS},
-    "member_replay applied": {"changed": False, "staged": REPLAYED, "verified_index": 20, **_DESCRIBED},
-    "member_replay collected": {"changed": False, "archive": ARCHIVE, "staged": BUNDLE},
-    "member_replay received": {"changed": False, "staged": BUNDLE},
-    "member_replay compared": {**_COMPARED, "found": None},
-    "member_replay searched": {**_COMPARED, "found": NOTHING_FOUND},
+    "member_service record_dependents": _UNCHANGED,
+    "member_keys plan": {**_KEYS, "changed": False, "owned": [], "managers": {}},
+    "member_keys save": _UNCHANGED,
+    "member_keys search": {"changed": False, "found": EMPTY_HISTORY},
+    "member_keys write": {**_KEYS, "changed": True, "has_stayed": True},
+    "member_logs": {"changed": False, **NO_LOGS},
+    "member_replay": {"changed": False, "verified_index": 20, **_DESCRIBED},
+    "member_replay_search compare": {**_COMPARED, "found": None},
+    "member_replay_search search": {**_COMPARED, "found": NOTHING_FOUND},
     "member_binaries": {"changed": True, "binaries": ["etcd", "etcdctl"], "version": "3.6.16"},
     "member_image_binary": {"changed": True, "diff": {}},
     "release_archive": {"changed": True, "path": "/cache/etcd.tar.gz", "checksum": "sha256:00"},
@@ -99,14 +113,14 @@ SAME_KEYS_AS = {
     "etcd_gate started": "running",
     "etcd_gate stoppable": "running",
     # Only a slow run renews its lease, so this would be in some recordings and not in others.
-    "etcd_host_lease renewed": "default",
-    "member_change activated": "committed",
+    "host_lease renew": "take",
+    "member_change activate": "commit",
     # A real rollback fails, except in check mode.
-    "member_change rolled_back": "committed",
-    "member_service enabled": "stopped",
-    "member_service fenced": "stopped",
-    "member_service joined": "stopped",
-    "member_service started": "stopped",
+    "member_change roll_back": "commit",
+    "member_service enable": "stop",
+    "member_service fence": "stop",
+    "member_service join": "stop",
+    "member_service start": "stop",
 }
 
 
@@ -115,23 +129,14 @@ def _recorded_results(module):
     return json.loads((RECORDED / f"{module}.json").read_text())
 
 
-def variant(args):
-    """Returns the `state`, or else the name of the option that decides which keys a call's result has, or ""."""
-    return args.get("state") or next(
-        (option for option in ("digest", "origin", "keep_as", "remove_leftovers") if args.get(option)), ""
-    )
+def variant(module, function, args):
+    """Returns the function or the `state` that tells a call from the others of its file, or ""."""
+    return function if module in _WITH_SEVERAL else args.get("state", "")
 
 
-def result_name(module, args):
-    """Returns the key of a call's result in the module's file."""
-    if module == "member_data" and args.get("count_keys"):
-        return "count_keys"
-    return variant(args) or "default"
-
-
-def default_result(module, args):
+def default_result(module, call_variant):
     """Returns the written or recorded result of a call. Fails if there is none for its variant."""
-    name = result_name(module, args)
+    name = call_variant or "default"
     for key in (f"{module} {name}", module):
         if key in WRITTEN:
             return WRITTEN[key]
@@ -149,16 +154,16 @@ def merged(base, fields):
 
 
 def inspection(observed):
-    """Returns the fields of a host's registered result that come from etcd_host_info."""
+    """Returns the fields of a host's registered result that come from host_info."""
     # The hosts from the tests' state builder also have the fields of a member.
     host = {key: value for key, value in observed.get("host", {}).items() if key not in ("id", "healthy", "is_learner")}
     return {**{key: value for key, value in observed.items() if key not in ("requested", "skipped")}, "host": host}
 
 
 def output(stdout="", rc=0, stderr=""):
-    """Returns a result of the module `command`, which is a failure unless `rc` is 0."""
+    """Returns a result of a command, which is a failure unless `rc` is 0."""
     failure = {"failed": True, "msg": "non-zero return code"} if rc else {}
-    return {"changed": True, "rc": rc, "stdout": stdout, "stderr": stderr, **failure}
+    return {"rc": rc, "stdout": stdout, "stderr": stderr, **failure}
 
 
 def refused(code, next_step="Wait.", **fields):

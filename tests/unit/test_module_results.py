@@ -13,7 +13,7 @@ from tests.support.recording.shapes import differences
 
 def test_unrecorded_variant_fails():
     with pytest.raises(AssertionError, match="etcd_member has no result for unknown"):
-        default_result("etcd_member", {"state": "unknown"})
+        default_result("etcd_member", "unknown")
 
 
 def test_no_substitute_hides_a_recorded_result():

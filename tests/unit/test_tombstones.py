@@ -21,6 +21,7 @@ ROUTING = load_yaml((ROOT / "meta/runtime.yml").read_text())["plugin_routing"]
 USES = {
     "modules": ["-m", "quorum.etcd.NAME"],
     "filter": ["-m", "debug", "-a", "msg={{ 1 | quorum.etcd.NAME }}"],
+    "lookup": ["-m", "debug", "-a", "msg={{ lookup('quorum.etcd.NAME') }}"],
     "test": ["-m", "debug", "-a", "msg={{ 1 is quorum.etcd.NAME }}"],
 }
 

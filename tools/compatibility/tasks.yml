@@ -7,11 +7,8 @@
     group/quorum.etcd.etcd:
       endpoints: "{{ endpoints }}"
   tasks:
-    - name: Gather the state of the host
-      quorum.etcd.etcd_host_info:
-        name: n2
-        peer_urls: ["{{ peer_url }}"]
-        client_urls: ["{{ peer_url }}"]
+    - name: Inspect a data directory
+      quorum.etcd.etcd_data_dir_info:
         data_dir: "{{ folder }}/data"
 
     - name: Add a member as a learner

@@ -26,7 +26,6 @@ _LEAD_INS = (
     r"(?:etcd_cluster_(?:version|upgrade_to|downgrade_to)| release| version)(?:: |=)",
     r"etcd-(?:v|server=|client=)",
     r"`v(?=[\d.]+/)",
-    r"settings_as_environment\('",
     r"n\d +(?:voter|leader) +",
 )
 """What precedes an example. Any other version is a fact, such as the release of a measurement or of a fix."""

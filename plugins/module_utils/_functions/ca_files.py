@@ -1,148 +1,162 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ca_files: creates the missing files of the private CAs, or encrypts their keys."""
+"""Writes the files of the private CAs."""
 
 from __future__ import annotations
 
 import os
 import stat
-
-from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.common.validation import check_type_path
+import typing as t
+from os.path import expanduser
+from types import MappingProxyType
 
 from .._operations.host import git_ignore
 from .._operations.host.atomic import flush, rename, replacing
 from .._operations.tls.ca_key import UnusableKey
 from .._operations.tls.issuing import Signer, ca_certificate, encrypted_key, new_ca_key
-
-_PATHS = {"type": "list", "elements": "path", "default": []}
-_BY_PATH = {"type": "dict", "default": {}}
-_OPTIONS = {
-    "directory": {"type": "path"},
-    "directory_mode": {"type": "str", "default": "0700"},
-    "gitignore": {"type": "path"},
-    "create": _PATHS,
-    "encrypt": _PATHS,
-    "restrict": _PATHS,
-    "keys": {**_BY_PATH, "no_log": True},
-    "certificates": _BY_PATH,
-    "copies": _BY_PATH,
-    "renames": _BY_PATH,
-    "organization": {"type": "str"},
-    "days": {"type": "int"},
-    "passphrase": {"type": "str", "default": "", "no_log": True},
-    "mode": {"type": "str", "required": True},
-    "group": {"type": "str"},
-}
+from .results import Failed, Outcome
 
 
-def main() -> None:
-    module = AnsibleModule(argument_spec=_OPTIONS, supports_check_mode=True)
-    params = module.params
-    missing_cas = [ca for ca in params["create"] if not os.path.lexists(f"{ca}.crt")]
-    creates_directory = bool(params["directory"]) and not os.path.isdir(params["directory"])
-    renames = [(source, path) for source, path in _path_pairs(params["renames"]) if not os.path.exists(path)]
+class _Access(t.NamedTuple):
+    """The mode of a file or directory, and the ID of its group; empty for the group that it has."""
+
+    mode: int
+    group: str = ""
+
+
+_PUBLIC = _Access(0o644)
+
+
+def write_cas(
+    mode: str,
+    group: str = "",
+    passphrase: str = "",
+    directory: str = "",
+    directory_mode: str = "0700",
+    gitignore: str = "",
+    restrict: t.Sequence[str] = (),
+    encrypt: t.Sequence[str] = (),
+    create: t.Sequence[str] = (),
+    organization: str = "",
+    days: int = 0,
+    keys: t.Mapping[str, str] = MappingProxyType({}),
+    certificates: t.Mapping[str, str] = MappingProxyType({}),
+    copies: t.Mapping[str, str] = MappingProxyType({}),
+    renames: t.Mapping[str, str] = MappingProxyType({}),
+    check_mode: bool = False,
+) -> Outcome:
+    """Makes the requested changes in the order of the parameters, and flushes them to disk. Paths may begin with `~`.
+
+    New keys get the octal `mode`. They and `directory` get the `group`, which is an ID. Git ignores the CAs in the
+    directory `gitignore`. Only the owner keeps access to the paths in `restrict`. `encrypt` and `create` name CAs by
+    their paths without an extension. `keys` and `certificates` are texts by path. `copies` and `renames` are new paths
+    by old path; nothing is renamed to a path that exists.
+    """
+    key_access = _Access(int(mode, 8), group)
+    directory = expanduser(directory)
+    cas = [expanduser(ca) for ca in create]
+    missing_cas = [ca for ca in cas if not os.path.lexists(f"{ca}.crt")]
+    creates_directory = bool(directory) and not os.path.isdir(directory)
+    due_renames = [(source, path) for source, path in _path_pairs(renames) if not os.path.exists(path)]
     try:
         # An existing file is never replaced, so the CA that an interrupted run has completed must be usable.
-        for ca in sorted(set(params["create"]) - set(missing_cas)):
-            Signer(f"{ca}.crt", f"{ca}.key", None, params["passphrase"])
-        if not module.check_mode:
-            _apply_changes(module, missing_cas, renames)
+        for ca in sorted(set(cas) - set(missing_cas)):
+            Signer(f"{ca}.crt", f"{ca}.key", None, passphrase)
+        if not check_mode:
+            if directory:
+                _make_directory(directory, _Access(int(directory_mode, 8), group))
+                flush(directory)
+            if gitignore:
+                git_ignore.ignore_directory(expanduser(gitignore), git_ignore.CAS)
+            _protect(restrict, encrypt, passphrase, key_access)
+            _create_cas(missing_cas, organization, days, passphrase, key_access)
+            _store_provided_files(keys, certificates, copies, key_access)
+            for source, path in due_renames:
+                rename(source, path)
     except UnusableKey as problem:
-        module.fail_json(msg=str(problem))
+        raise Failed(str(problem)) from problem
     except (OSError, ValueError) as error:
-        module.fail_json(msg=f"Cannot write the CAs: {error}. Correct that, or change etcd_cluster_ca_dir.")
-    changes_files = any(params[name] for name in ("encrypt", "restrict", "keys", "certificates", "copies"))
-    module.exit_json(changed=bool(creates_directory or missing_cas or renames or changes_files))
+        raise Failed(f"Cannot write the CAs: {error}. Correct that, or change etcd_cluster_ca_dir.") from error
+    return {
+        "changed": any((creates_directory, restrict, encrypt, missing_cas, keys, certificates, copies, due_renames))
+    }
 
 
-def _apply_changes(module: AnsibleModule, missing_cas: list[str], renames: list[tuple[str, str]]) -> None:
-    """Makes every change to the CA directory that the options request, and flushes the changes to disk."""
-    params = module.params
-    if params["directory"]:
-        _make_directory(module, params["directory"])
-    if params["gitignore"]:
-        git_ignore.ignore_directory(params["gitignore"], git_ignore.CAS)
-    for path in params["restrict"]:
-        owner_only_mode = stat.S_IMODE(os.stat(path).st_mode) & ~(stat.S_IRWXG | stat.S_IRWXO)
-        os.chmod(path, owner_only_mode)
-    for ca in params["encrypt"]:
-        key_text = encrypted_key(f"{ca}.key", params["passphrase"])
-        _write_file(module, f"{ca}.key", key_text, params["mode"], params["group"])
-    _create_cas(module, missing_cas)
-    _store_provided_files(module)
-    for source, path in renames:
-        rename(source, path)
-    directories = [params["directory"]] if params["directory"] else []
-    flush(*directories, *params["restrict"])
+def _path_pairs(paths: t.Mapping[str, str]) -> list[tuple[str, str]]:
+    """Returns (source, target) pairs with `~` expanded."""
+    return [(expanduser(source), expanduser(path)) for source, path in paths.items()]
 
 
-def _path_pairs(paths: dict[str, str]) -> list[tuple[str, str]]:
-    """Returns (source, target) pairs with `~` and variables expanded. Ansible does not expand paths in a dictionary."""
-    return [(check_type_path(source), check_type_path(path)) for source, path in paths.items()]
-
-
-def _make_directory(module: AnsibleModule, path: str) -> None:
+def _make_directory(path: str, access: _Access) -> None:
     """Creates a directory and its missing parents, all with the requested group and mode."""
     parent = os.path.dirname(path)
-    if not os.path.isdir(parent):
-        _make_directory(module, parent)
+    if parent and not os.path.isdir(parent):
+        _make_directory(parent, access)
     os.makedirs(path, 0o700, exist_ok=True)
-    _set_access(module, os.path.realpath(path), module.params["directory_mode"], module.params["group"])
+    _set_access(path, access)
 
 
-def _set_access(module: AnsibleModule, path: str, mode: str, group: str | None) -> None:
-    module.set_group_if_different(path, group, changed=False)
-    module.set_mode_if_different(path, mode, changed=False)
+def _set_access(path: str, access: _Access) -> None:
+    """Sets the group and the mode only if they differ, because a shared directory may belong to another user."""
+    if access.group and os.stat(path).st_gid != int(access.group):
+        os.chown(path, -1, int(access.group))
+    if stat.S_IMODE(os.stat(path).st_mode) != access.mode:
+        os.chmod(path, access.mode)
 
 
-def _create_cas(module: AnsibleModule, cas: list[str]) -> None:
+def _protect(restrict: t.Sequence[str], encrypt: t.Sequence[str], passphrase: str, key_access: _Access) -> None:
+    """Removes the access of the group and of others from the paths in `restrict`, and encrypts the keys of CAs."""
+    for path in map(expanduser, restrict):
+        owner_only_mode = stat.S_IMODE(os.stat(path).st_mode) & ~(stat.S_IRWXG | stat.S_IRWXO)
+        os.chmod(path, owner_only_mode)
+        flush(path)
+    for ca in map(expanduser, encrypt):
+        _write_file(f"{ca}.key", encrypted_key(f"{ca}.key", passphrase), key_access)
+
+
+def _create_cas(cas: list[str], organization: str, days: int, passphrase: str, key_access: _Access) -> None:
     """Writes a certificate for each CA, and a key unless it has one. `cas` are paths without an extension."""
-    params = module.params
-    passphrase = module.params["passphrase"]
-    organization = module.params["organization"]
     # All keys precede the certificates, which mark the CAs as complete.
     for ca in cas:
         if not os.path.lexists(f"{ca}.key"):
-            _write_file(module, f"{ca}.key", new_ca_key(passphrase), params["mode"], params["group"])
+            _write_file(f"{ca}.key", new_ca_key(passphrase), key_access)
     for ca in cas:
-        text = ca_certificate(
-            f"{ca}.key", passphrase, organization, f"{organization} {os.path.basename(ca)}", params["days"]
-        )
-        _write_file(module, f"{ca}.crt", text, "0644", None)
+        text = ca_certificate(f"{ca}.key", passphrase, organization, f"{organization} {os.path.basename(ca)}", days)
+        _write_file(f"{ca}.crt", text, _PUBLIC)
 
 
-def _store_provided_files(module: AnsibleModule) -> None:
-    """Writes the files in the options `keys`, `certificates` and `copies`."""
-    params = module.params
+def _store_provided_files(
+    keys: t.Mapping[str, str], certificates: t.Mapping[str, str], copies: t.Mapping[str, str], key_access: _Access
+) -> None:
+    """Writes the given keys and certificates, and copies files with their modes."""
     # Keys come first, because a certificate marks its CA as complete.
-    for path, text in params["keys"].items():
-        _replace_file(module, check_type_path(path), text.encode(), params["mode"], params["group"])
-    for path, text in params["certificates"].items():
-        _replace_file(module, check_type_path(path), text.encode(), "0644", None)
-    for source, path in sorted(_path_pairs(params["copies"]), key=lambda pair: not pair[0].endswith(".key")):
+    for path, text in keys.items():
+        _replace_file(expanduser(path), text.encode(), key_access)
+    for path, text in certificates.items():
+        _replace_file(expanduser(path), text.encode(), _PUBLIC)
+    for source, path in sorted(_path_pairs(copies), key=lambda pair: not pair[0].endswith(".key")):
         with open(source, "rb") as file:
-            mode = f"{stat.S_IMODE(os.fstat(file.fileno()).st_mode):04o}"
-            _replace_file(module, path, file.read(), mode, params["group"])
+            mode = stat.S_IMODE(os.fstat(file.fileno()).st_mode)
+            _replace_file(path, file.read(), _Access(mode, key_access.group))
 
 
-def _replace_file(module: AnsibleModule, path: str, content: bytes, mode: str, group: str | None) -> None:
+def _replace_file(path: str, content: bytes, access: _Access) -> None:
     """Replaces a file atomically, and sets its mode and group."""
     # A link is replaced instead of its target, which may be the CA of another cluster too.
     with replacing(path, 0o600, keep_access=True) as file:
-        _set_access(module, file.name, mode, group)
+        _set_access(file.name, access)
         file.write(content)
 
 
-def _write_file(module: AnsibleModule, path: str, text: str, mode: str, group: str | None) -> None:
+def _write_file(path: str, text: str, access: _Access) -> None:
     """Writes a file atomically, following links.
 
-    An existing file keeps its owner and permissions. A new file never has wider permissions than `mode`.
+    An existing file keeps its owner and permissions. A new file never has wider permissions than `access`.
     """
     path = os.path.realpath(path)
     is_new = not os.path.exists(path)
     with replacing(path, 0o600, keep_access=True) as file:
         if is_new:
-            _set_access(module, file.name, mode, group)
+            _set_access(file.name, access)
         file.write(text.encode())

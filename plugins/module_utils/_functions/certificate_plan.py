@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Plans certificate renewals and CA changes from the results of etcd_host_info."""
+"""Plans certificate renewals and CA changes from the descriptions of the hosts. The controller calls this directly."""
 
 from __future__ import annotations
 
@@ -25,24 +25,24 @@ from .._operations.host.file_facts import to_signed
 from .results import Result
 
 
-def plan_for_hosts(params: t.Mapping[str, t.Any], now: float) -> Result:
+def plan_for_hosts(request: t.Mapping[str, t.Any], now: float) -> Result:
     """Returns which hosts need new certificates or CA bundles. Raises Refused, EtcdError."""
-    certificates = params["ca_certificates"]
-    if params["private"]:
-        ca_state = private_cas(certificates, params["elsewhere"], params["usable"])
+    certificates = request["ca_certificates"]
+    if request["private"]:
+        ca_state = private_cas(certificates, request["elsewhere"], request["usable"])
     else:
         ca_state = given_cas(certificates)
-    hosts = [_parse_host(host_info) for host_info in params["hosts"]]
-    intent = RenewalIntent(params["private"], params["renew"], params["keep_old_ca"], params["pause"])
+    hosts = [_parse_host(host_info) for host_info in request["hosts"]]
+    intent = RenewalIntent(request["private"], request["renew"], request["keep_old_ca"], request["pause"])
     chain_reader = functools.partial(_read_intact_chain, intent.is_private)
     plan = plan_certificates(ca_state, hosts, intent, chain_reader, now)
     if isinstance(plan, Refusal):
         raise Refused(plan)
-    return {"changed": False, "stage": ca_state.stage, **_plan_data(plan, hosts, params["hosts"])}
+    return {"changed": False, "stage": ca_state.stage, **_plan_data(plan, hosts, request["hosts"])}
 
 
 def _plan_data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], host_infos: t.Sequence[Result]) -> Result:
-    """Returns the result fields for a plan. `host_infos` are the results of etcd_host_info, in the order of `hosts`."""
+    """Returns the result fields for a plan. `host_infos` are the results of describe_host, in the order of `hosts`."""
     due_files = []
     for host in plan.hosts:
         for file, reason in host.reasons.items():
@@ -80,7 +80,7 @@ def _plan_data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], host_
 
 
 def _parse_host(host_info: t.Mapping[str, t.Any]) -> HostCertificates:
-    """Parses a result of etcd_host_info."""
+    """Parses a result of describe_host."""
     contents = {_file_name(path): text for path, text in host_info["contents"].items() if text is not None}
     existing_files = {_file_name(path) for path, checksum in host_info["files"].items() if checksum is not None}
     return HostCertificates(

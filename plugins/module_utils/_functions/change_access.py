@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The guards for a module that changes a member's files: the playbook run's lease, and a lock on the change."""
+"""The guards for a function that changes a member's files: the playbook run's lease, and a lock on the change."""
 
 from __future__ import annotations
 
@@ -14,39 +14,58 @@ from .._operations.cluster.exceptions import Refused
 from .._operations.host.host_files import HostFileProblem
 from .._operations.lease import lease_file
 from .._operations.service.staged_files import Change, open_change
+from .results import Failed
 
-if t.TYPE_CHECKING:
-    from ansible.module_utils.basic import AnsibleModule
+# A call holds the lock while it waits for the start and the health of a member, and again after a rollback.
+_WAITS_PER_CALL = 4
 
-# A task holds the lock while it waits for the start and the health of a member, and again after a rollback.
-_WAITS_PER_TASK = 4
+
+class ChangeAccess(t.TypedDict):
+    """The change to a member's files that a function opens."""
+
+    # The file that records the change while it is in progress.
+    record: str
+    service: str
+    # The run that must still hold the host's lease; empty for none.
+    run_id: str
+    # Seconds to wait for each start of etcd.
+    wait_timeout: float
 
 
 @contextlib.contextmanager
-def locked_change(module: AnsibleModule, record: str) -> t.Iterator[Change]:
+def opened_change(access: ChangeAccess) -> t.Iterator[Change]:
+    """Yields the locked change, if the run still holds the lease. Raises Failed, Refused."""
+    with locked_change(access["record"], access["service"], access["wait_timeout"]) as change:
+        if access["run_id"]:
+            require_lease(access["service"], access["run_id"])
+        yield change
+
+
+@contextlib.contextmanager
+def locked_change(record: str, service: str, wait_timeout: float) -> t.Iterator[Change]:
     """Yields the change to a member's files that the file `record` tracks, while holding its lock.
 
-    A file error fails the module.
+    Raises Failed for a file error, also for one in the block.
     """
     try:
-        with open_change(record, module.params["service"], _WAITS_PER_TASK * module.params["wait_timeout"]) as change:
+        with open_change(record, service, _WAITS_PER_CALL * wait_timeout) as change:
             yield change
     except HostFileProblem as problem:
-        module.fail_json(msg=f"{problem}.")
+        raise Failed(f"{problem}.") from problem
     except OSError as error:
-        module.fail_json(msg=f"{error.filename or record}: {error.strerror}. Correct that, then run this again.")
+        raise Failed(f"{error.filename or record}: {error.strerror}. Correct that, then run this again.") from error
 
 
-def require_lease(module: AnsibleModule, unit: str) -> None:
+def require_lease(unit: str, run_id: str) -> None:
     """Raises Refused unless this playbook run still holds the host's run lease for the unit.
 
-    The run that started this task may have been killed while it waited, and another may have taken over.
+    The run that started this call may have been killed while it waited, and another may have taken over.
     """
     try:
         refusal = lease_file.update_lease(
-            lease_file.DIRECTORY, unit, lambda lease, _now: check_still_held(lease, module.params["run_id"]), check=True
+            lease_file.DIRECTORY, unit, lambda lease, _now: check_still_held(lease, run_id), check=True
         )
     except lease_file.LeaseProblem as problem:
-        module.fail_json(msg=f"{problem}.")
+        raise Failed(f"{problem}.") from problem
     if isinstance(refusal, Refusal):
         raise Refused(refusal)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd_cluster_plan: plans the changes to a cluster from the state of its hosts and the user's confirmations."""
+"""Plans the changes to a cluster from the state of its hosts and the user's confirmations."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from .._core.deploy.deployment import BOOTSTRAP, WIPE, Deployment, deploy, deplo
 from .._core.deploy.move import DOWNGRADE, RESTART, RESTORE
 from .._core.member.plan_warnings import unlisted_warning
 from .._core.output.deployment_text import DueCertificate, plan_text
-from .._core.output.masking import is_masked, masked_result_refusal
 from .._core.output.report import cluster_data, finding_data, member_data, move_data
+from .._core.records.cluster import PlanData
 from .._core.refusals.duplicates import check_endpoints_distinct, check_hosts_distinct
 from .._core.refusals.refusal import MEMBER_NOT_FOUND, Refusal
 from .._core.rollout.downgrade_plan import downgrade
@@ -26,125 +26,92 @@ from .._core.state.quorum import is_healthy, is_healthy_cluster
 from .._operations.admin.deployment import Decision, Planner, decide_deployment
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
-from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, connection_of
-from .etcd_module import VERBATIM, EtcdModule
+from .connection import connection_of
+from .failures import failure_result
 from .identity_options import peer_urls_of
-from .results import Result, failure_result, run_module
 
-_STATES = ["absent", "empty", "data", "incomplete", "staged", "unreadable"]
-
-HOSTS: dict[str, dict[str, t.Any]] = {
-    "name": {"type": "str", "required": True},
-    "peer_urls": {"type": "list", "elements": "str", "required": True},
-    "client_urls": {"type": "list", "elements": "str", "default": []},
-    "data_dir": {
-        "type": "dict",
-        "required": True,
-        "options": {
-            "path": {"type": "str"},
-            "wal_dir": {"type": "str"},
-            "state": {"type": "str", "choices": _STATES, "required": True},
-            "member_id": {"type": "str", "context": {"form": "hex_id"}},
-            "cluster_id": {"type": "str", "context": {"form": "hex_id"}},
-            "storage_version": {"type": "str"},
-            "cluster_version": {"type": "str"},
-            "reason": {"type": "str"},
-        },
-    },
-    "running": {"type": "bool", "required": True},
-    "outdated": {"type": "list", "elements": "str", "default": []},
-    "changes": {"type": "dict", "default": {}},
-    "notes": {"type": "list", "elements": "str", "default": [], **VERBATIM},
-    "past": {
-        "type": "dict",
-        "options": {
-            "files": {"type": "list", "elements": "str", "default": []},
-            "data_dir": {"type": "str"},
-            "process_data_dir": {"type": "str"},
-            "holds_data": {"type": "bool", "default": False},
-            "wal_dir": {"type": "str"},
-            "process_wal_dir": {"type": "str"},
-            "holds_log": {"type": "bool", "default": False},
-            "unfinished": {"type": "bool", "default": False},
-        },
-    },
-    "raft_files": {
-        "type": "dict",
-        "options": {
-            "snapshot_index": {"type": "int", "default": 0},
-            "last_v2_request_index": {"type": "int", "default": 0},
-            "last_v2_read_index": {"type": "int", "default": 0},
-            "v2_keys": {"type": "list", "elements": "str", "default": [], "no_log": False, **VERBATIM},
-            "last_index": {"type": "int", "default": 0},
-            "last_change_index": {"type": "int", "default": 0},
-            "stored_index": {"type": "int", "default": 0},
-            "removed": {"type": "list", "elements": "str", "default": []},
-            "reason": {"type": "str"},
-        },
-    },
-    "release": {"type": "str", "context": {"form": "release"}},
-    "first_start": {
-        "type": "dict",
-        **VERBATIM,
-        "options": {"initial_cluster": {"type": "str", "required": True}, "state": {"type": "str", "required": True}},
-    },
-}
-
-CERTIFICATES: dict[str, dict[str, t.Any]] = {
-    "name": {"type": "str", "required": True},
-    "file": {"type": "str", "required": True},
-    "reason": {"type": "str", "required": True, **VERBATIM},
-}
+if t.TYPE_CHECKING:
+    from .._core.records.cluster import ClusterData, MemberData
+    from .._core.records.connection import ConnectionOptions
+    from .._core.records.planning import PlannedHost
+    from .._core.records.snapshots import SnapshotData
+    from .._core.refusals.advice import Text
+    from .results import Result
 
 
-def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "hosts": {"type": "list", "elements": "dict", "required": True, "options": HOSTS},
-            "certificates": {"type": "list", "elements": "dict", "default": [], "options": CERTIFICATES},
-            "remove_unlisted": {"type": "bool", "default": False},
-            "wipe_stale_data": {"type": "bool", "default": False},
-            "rebuild": {"type": "str"},
-            "cluster_name": {"type": "str"},
-            "ca_dir": {"type": "str"},
-            "forget": {"type": "str"},
-            "upgrade_to": {"type": "str", "context": {"form": "release", "keep_empty": True}},
-            "take_snapshots": {"type": "bool", "default": False},
-            "downgrade_to": {"type": "str", "context": {"form": "release", "keep_empty": True}},
-            "limit": {"type": "list", "elements": "str", "default": []},
-            "serve_both": {"type": "bool", "default": False},
-            "restore_from": {"type": "dict", "context": {"form": "snapshot", "keep_empty": True}},
-            "restore_token": {"type": "str", "no_log": False, **VERBATIM},
-            "assume_stopped": {"type": "bool", "default": False},
-            **ACCEPT,
-            "wait_timeout": {"type": "float", "default": 30.0},
-            **CONNECTION,
-        },
-        mutually_exclusive=[("rebuild", "upgrade_to", "downgrade_to", "restore_from")],
-        required_if=[("assume_stopped", True, ("restore_from",))],
-        required_together=CONNECTION_TOGETHER,
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: plan_deployment(module.params))
+class DeploymentPlan(PlanData):
+    """The plan for a cluster. `changed` means that there is work to do."""
+
+    # The error with which the running members have rejected the connection.
+    rejection: Result | None
+    wipe: list[str]
+    checks: list[Result]
+    diff: dict[str, str]
+    warnings: list[Text]
 
 
-def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
-    """Plans the moves that make the cluster match the hosts. Raises Refused, EtcdError, InvalidEndpoint."""
-    hosts = tuple(host_of(host_data) for host_data in params["hosts"])
-    refusal = check_hosts_distinct((host_data["name"], host_data) for host_data in params["hosts"])
+def plan_deployment(
+    *,
+    connection: ConnectionOptions,
+    hosts: t.Sequence[PlannedHost],
+    certificates: t.Sequence[t.Mapping[str, str]] = (),
+    remove_unlisted: bool = False,
+    wipe_stale_data: bool = False,
+    rebuild: str = "",
+    cluster_name: str = "",
+    ca_dir: str = "",
+    forget: str = "",
+    upgrade_to: str | None = None,
+    take_snapshots: bool = False,
+    downgrade_to: str | None = None,
+    limit: t.Sequence[str] = (),
+    serve_both: bool = False,
+    restore_from: SnapshotData | None = None,
+    restore_token: str = "",
+    assume_stopped: bool = False,
+    accept: t.Sequence[str] = (),
+    wait_timeout: float = 30.0,
+) -> DeploymentPlan:
+    """Plans the moves that make the hosts the cluster's members. Raises Refused, EtcdError, InvalidEndpoint.
+
+    If hosts have data but no member responds, the plan only starts them, and is not `complete`. Give at most one of
+    `rebuild`, `upgrade_to`, `downgrade_to` and `restore_from`. Overrides describes the confirmations.
+
+    certificates: the fields of each DueCertificate, which the text lists.
+    take_snapshots: members may be restarted to force a Raft snapshot before the upgrade.
+    limit: the hosts whose members may be started, restarted or upgraded; empty for all. The checks cover all hosts.
+    serve_both: the members will serve HTTP and HTTPS on the same addresses, as during a TLS migration.
+    assume_stopped: plans a restore without contacting any member, once the loss of quorum is confirmed.
+    """
+    listed = tuple(host_of(host) for host in hosts)
+    refusal = check_hosts_distinct((host["name"], host) for host in hosts)
     if refusal:
         raise Refused(refusal)
-    planner = _limit_planner(params["limit"], hosts, planner_of(params, hosts))
-    decision = _run_planner(params, lambda cluster: check_endpoints_distinct(cluster) or planner(cluster))
-    due_certificates = [DueCertificate(**certificate) for certificate in params["certificates"]]
-    result = result_of(decision, hosts, due_certificates)
-    names = [host.name for host in hosts]
-    if params["rebuild"] and params["rebuild"] not in names:
+    overrides = Overrides(
+        remove_unlisted=remove_unlisted,
+        wipe_stale_data=wipe_stale_data,
+        accept=frozenset(accept),
+        rebuild=rebuild,
+        forget=forget,
+        cluster_name=cluster_name,
+        ca_dir=ca_dir,
+    )
+    if restore_from is None:
+        planner = planner_of(listed, overrides, upgrade_to, downgrade_to, take_snapshots, serve_both)
+    else:
+        # Imported lazily, because most plans do not need it.
+        from .restoration import restoration_planner  # pylint: disable=import-outside-toplevel
+
+        has_password = bool(connection.get("password") or connection.get("root_password_file"))
+        planner = restoration_planner(listed, overrides, restore_from, restore_token, has_password)
+    planner = _limit_planner(limit, listed, planner)
+    decision = _decide_unseen(planner) if assume_stopped else _decide(planner, connection, hosts, wait_timeout)
+    result = result_of(decision, listed, [DueCertificate(**certificate) for certificate in certificates])
+    names = [host.name for host in listed]
+    if rebuild and rebuild not in names:
         result["warnings"].append(
-            f"No host is named {params['rebuild']}, so none is rebuilt. Set rebuild to one of: {', '.join(names)}."
+            f"No host is named {rebuild}, so none is rebuilt. Set rebuild to one of: {', '.join(names)}."
         )
-    for name in ("password", "previous_password"):
-        _refuse_masked(result, params.get(name) or "")
     return result
 
 
@@ -161,107 +128,89 @@ def _limit_planner(limit: t.Sequence[str], hosts: t.Sequence[Host], planner: Pla
     return lambda cluster: limit_plan(planner(cluster), limit)
 
 
-def _run_planner(params: t.Mapping[str, t.Any], planner: Planner) -> Decision:
-    """Runs the planner on the observed cluster, or with `assume_stopped` without contacting etcd. Raises Refused."""
-    if params["assume_stopped"]:
-        verdict = planner(None)
-        if isinstance(verdict, Refusal):
-            raise Refused(verdict)
-        return Decision(None, verdict)
-    connection = connection_of(params)
+def _decide_unseen(planner: Planner) -> Decision:
+    """Runs the planner as if no member responded. Raises Refused."""
+    verdict = planner(None)
+    if isinstance(verdict, Refusal):
+        raise Refused(verdict)
+    return Decision(None, verdict)
+
+
+def _decide(
+    planner: Planner, options: ConnectionOptions, hosts: t.Sequence[PlannedHost], wait_timeout: float
+) -> Decision:
+    """Runs the planner on the cluster at the endpoints and at the hosts' client URLs."""
+    connection = connection_of(options)
     endpoints = list(connection.endpoints)
-    for host in params["hosts"]:
-        endpoints += host["client_urls"]
+    for host in hosts:
+        endpoints += host.get("client_urls") or ()
     with EndpointPool(replace(connection, endpoints=tuple(endpoints))) as pool:
-        return decide_deployment(pool, planner, params["wait_timeout"])
+        return decide_deployment(
+            pool, lambda cluster: check_endpoints_distinct(cluster) or planner(cluster), wait_timeout
+        )
 
 
-# The return values that a playbook needs to apply the plan. The others are for display.
-_APPLIED_FIELDS = ("plan", "sequence", "bootstrap", "wipe", "start", "restart", "restore", "upgrade", "initial_cluster")
-_APPLIED_MEMBER_FIELDS = ("id", "name", "peer_urls", "client_urls")
-
-
-def _refuse_masked(result: Result, password: str) -> None:
-    """Raises Refused if a value that is needed to apply the plan contains the password, which Ansible would mask."""
-    needed_values = [result[name] for name in _APPLIED_FIELDS]
-    for member in result["members"]:
-        needed_values += [member[name] for name in _APPLIED_MEMBER_FIELDS]
-    if is_masked(needed_values, password):
-        raise Refused(masked_result_refusal("cannot plan the cluster", "the plan"))
-
-
-def planner_of(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...]) -> Planner:
-    """Returns the planner for the requested upgrade, downgrade or restore, or by default for a deployment."""
-    accept = frozenset(params["accept"])
-    if params["upgrade_to"] is not None:
-        return lambda cluster: upgrade(cluster, hosts, params["upgrade_to"], accept, params["take_snapshots"])
-    if params["downgrade_to"] is not None:
-        return lambda cluster: downgrade(cluster, hosts, params["downgrade_to"], accept)
-    overrides = _overrides_of(params, accept)
-    if params["restore_from"] is not None:
-        # Imported lazily, because most plans do not need it.
-        from .restoration import restoration_planner  # pylint: disable=import-outside-toplevel
-
-        return restoration_planner(params, hosts, overrides)
-    if params["serve_both"]:
+def planner_of(
+    hosts: tuple[Host, ...],
+    overrides: Overrides,
+    upgrade_to: str | None = None,
+    downgrade_to: str | None = None,
+    take_snapshots: bool = False,
+    serve_both: bool = False,
+) -> Planner:
+    """Returns the planner for the requested upgrade or downgrade, or by default for a deployment."""
+    if upgrade_to is not None:
+        return lambda cluster: upgrade(cluster, hosts, upgrade_to, overrides.accept, take_snapshots)
+    if downgrade_to is not None:
+        return lambda cluster: downgrade(cluster, hosts, downgrade_to, overrides.accept)
+    if serve_both:
         return lambda cluster: deploy_dual_scheme(cluster, hosts, overrides)
     return lambda cluster: deploy(cluster, hosts, overrides)
 
 
-def _overrides_of(params: t.Mapping[str, t.Any], accept: frozenset[str]) -> Overrides:
-    """Returns the user's confirmations for the planner. `accept` has the refusal codes that the user overrides."""
-    return Overrides(
-        remove_unlisted=params["remove_unlisted"],
-        wipe_stale_data=params["wipe_stale_data"],
-        accept=accept,
-        rebuild=params["rebuild"] or "",
-        forget=params["forget"] or "",
-        cluster_name=params["cluster_name"] or "",
-        ca_dir=params["ca_dir"] or "",
-    )
-
-
-def host_of(host: t.Mapping[str, t.Any]) -> Host:
-    """Parses a host from the result of etcd_host_info. Raises Refused."""
-    data_dir = host["data_dir"]
-    first_start = None
-    if host["first_start"]:
-        first_start = InitialClusterConfig(host["first_start"]["initial_cluster"], host["first_start"]["state"])
+def host_of(host: PlannedHost) -> Host:
+    """Parses a host. Only `name`, `peer_urls`, `running` and the `state` of `data_dir` are required. Raises Refused."""
+    first_start = host.get("first_start")
+    raft_files = host.get("raft_files")
     return Host(
         name=host["name"],
         peer_urls=peer_urls_of(host["peer_urls"]),
-        data_dir=DataDir(
-            state=data_dir["state"],
-            member_id=_parse_hex_id(data_dir["member_id"]),
-            cluster_id=_parse_hex_id(data_dir["cluster_id"]),
-            reason=data_dir["reason"] or "",
-            path=data_dir["path"] or "",
-            wal_dir=data_dir["wal_dir"] or "",
-            storage_version=data_dir["storage_version"] or "",
-            cluster_version=data_dir["cluster_version"] or "",
-        ),
+        data_dir=_parse_data_dir(host["data_dir"]),
         is_running=host["running"],
-        outdated=tuple(host["outdated"]),
-        first_start=first_start,
-        past=_parse_prior_config(host["past"] or {}),
-        raft_files=_parse_raft_files(host["raft_files"]) if host["raft_files"] else None,
-        release=host["release"] or "",
+        outdated=tuple(host.get("outdated") or ()),
+        first_start=InitialClusterConfig(first_start["initial_cluster"], first_start["state"]) if first_start else None,
+        past=_parse_prior_config(host.get("past") or {}),
+        raft_files=None if raft_files is None else _parse_raft_files(raft_files),
+        release=host.get("release") or "",
         changes=tuple(SettingChange(flag, *values) for flag, values in (host.get("changes") or {}).items()),
         notes=tuple(host.get("notes") or ()),
     )
 
 
+def _parse_data_dir(fields: t.Mapping[str, t.Any]) -> DataDir:
+    return DataDir(
+        state=fields["state"],
+        member_id=_parse_hex_id(fields.get("member_id")),
+        cluster_id=_parse_hex_id(fields.get("cluster_id")),
+        reason=fields.get("reason") or "",
+        path=fields.get("path") or "",
+        wal_dir=fields.get("wal_dir") or "",
+        storage_version=fields.get("storage_version") or "",
+        cluster_version=fields.get("cluster_version") or "",
+    )
+
+
 def _parse_raft_files(fields: t.Mapping[str, t.Any]) -> RaftFiles:
     return RaftFiles(
-        snapshot_index=fields["snapshot_index"],
-        last_v2_request_index=fields["last_v2_request_index"],
-        last_v2_read_index=fields["last_v2_read_index"],
-        v2_keys=tuple(fields["v2_keys"]),
-        last_index=fields["last_index"],
-        last_change_index=fields["last_change_index"],
-        stored_index=fields["stored_index"],
-        removed=tuple(map(_parse_hex_id, fields["removed"])),
-        reason=fields["reason"] or "",
+        snapshot_index=fields.get("snapshot_index") or 0,
+        last_v2_request_index=fields.get("last_v2_request_index") or 0,
+        last_v2_read_index=fields.get("last_v2_read_index") or 0,
+        v2_keys=tuple(fields.get("v2_keys") or ()),
+        last_index=fields.get("last_index") or 0,
+        last_change_index=fields.get("last_change_index") or 0,
+        stored_index=fields.get("stored_index") or 0,
+        removed=tuple(map(_parse_hex_id, fields.get("removed") or ())),
+        reason=fields.get("reason") or "",
     )
 
 
@@ -285,8 +234,8 @@ def _parse_hex_id(text: str | None) -> int:
     return 0
 
 
-def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCertificate]) -> Result:
-    """Returns the module's result for a plan. `due` are the certificates that need renewal."""
+def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCertificate]) -> DeploymentPlan:
+    """Returns the result for a plan. `due` are the certificates that need renewal."""
     cluster = decision.cluster
     deployment = decision.deployment
     text = plan_text(cluster, hosts, deployment, due)
@@ -320,7 +269,7 @@ def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCe
     }
 
 
-def _cluster_fields(cluster: Cluster | None) -> t.Mapping[str, t.Any]:
+def _cluster_fields(cluster: Cluster | None) -> ClusterData:
     if cluster is None:
         return {"cluster_id": None, "leader": None, "members": [], "quorum": None}
     return cluster_data(cluster)
@@ -347,7 +296,7 @@ def _names_with_action(deployment: Deployment, action: str) -> list[str]:
     return [move.name for move in deployment.moves if move.action == action]
 
 
-def _unlisted_members(cluster: Cluster | None, deployment: Deployment) -> list[Result]:
+def _unlisted_members(cluster: Cluster | None, deployment: Deployment) -> list[MemberData]:
     """Returns the result entries for the cluster's members that match none of the listed hosts."""
     if cluster is None:
         return []

@@ -9,6 +9,7 @@ import typing as t
 
 from .._core.health.alarms import DisarmOptions, Hash, alarms_text, plan_disarming
 from .._core.member.plan import Verdict
+from .._core.records.cluster import Disarmed
 from .._core.state.model import CORRUPT, Cluster
 from .._core.state.quorum import has_alarm
 from .._core.state.steps import Step
@@ -16,19 +17,50 @@ from .._operations.admin.maintenance import Outcome, maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.keyspace import compare_keyspaces
 from .connection import connection_of
-from .etcd_alarm_info import alarm_data, observe_with_quotas
-from .maintenance import check_mode_diff, maintenance_data, under_lease, with_space_check
-from .results import Result
+from .etcd_alarm_info import Alarms, alarm_data, observe_with_quotas
+from .maintenance import (
+    DiskOption,
+    LeaseOption,
+    MaintenanceOutcome,
+    check_mode_diff,
+    maintenance_data,
+    under_lease,
+    with_space_check,
+)
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
 
 
-def disarm_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Disarms the alarms. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
-    with EndpointPool(connection_of(params)) as pool:
-        options = DisarmOptions(params["compact"], frozenset(params["accept"]))
-        planner = with_space_check(params, lambda cluster, done: _plan_with_hashes(pool, cluster, options, done))
-        with under_lease(params, check_mode, planner) as leased_planner:
-            outcome = maintain(pool, leased_planner, params["wait_timeout"], check_mode, observe_with_quotas)
-    return _module_result(outcome, check_mode)
+class AlarmResult(MaintenanceOutcome, Disarmed, Alarms):
+    """The result of etcd_alarm."""
+
+    diff: dict[str, str]
+
+
+def disarm_alarms(
+    *,
+    connection: ConnectionOptions,
+    state: str = "absent",
+    compact: bool = False,
+    data_dir: str = "",
+    disks: t.Sequence[DiskOption] | None = None,
+    lease: LeaseOption | None = None,
+    accept: t.Sequence[str] = (),
+    wait_timeout: float = 120.0,
+    check_mode: bool = False,
+) -> AlarmResult:
+    """Disarms the alarms. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
+    # The module has only one state.
+    del state
+    options = DisarmOptions(compact, frozenset(accept))
+    with EndpointPool(connection_of(connection)) as pool:
+        planner = with_space_check(
+            lambda cluster, done: _plan_with_hashes(pool, cluster, options, done), disks, accept, data_dir
+        )
+        with under_lease(lease, check_mode, planner) as leased_planner:
+            outcome = maintain(pool, leased_planner, wait_timeout, check_mode, observe_with_quotas)
+    return _result_of(outcome, check_mode)
 
 
 def _plan_with_hashes(pool: EndpointPool, cluster: Cluster, options: DisarmOptions, done: t.Sequence[Step]) -> Verdict:
@@ -40,7 +72,7 @@ def _plan_with_hashes(pool: EndpointPool, cluster: Cluster, options: DisarmOptio
     return plan_disarming(cluster, options, hashes, done)
 
 
-def _module_result(outcome: Outcome, check_mode: bool) -> Result:
+def _result_of(outcome: Outcome, check_mode: bool) -> AlarmResult:
     after = outcome.after
     return {
         **maintenance_data(outcome, check_mode),

@@ -9,19 +9,35 @@ import typing as t
 
 from .._core.health.alarms import alarms_text
 from .._core.output.report import cluster_data, member_data, member_status_data, sorted_members
+from .._core.records.cluster import ClusterData, MemberData
 from .._core.state.model import Cluster
 from .._core.state.quorum import alarms_of
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.observe import observe
 from .._operations.cluster.unauthenticated import with_metrics
 from .connection import connection_of
-from .results import Result
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
 
 
-def list_alarms(params: t.Mapping[str, t.Any]) -> Result:
+class AlarmData(t.TypedDict):
+    kind: str
+    # None if the member that has raised the alarm is no longer in the cluster.
+    member: MemberData | None
+
+
+class Alarms(ClusterData):
+    """The result of etcd_alarm_info. Its members include their status."""
+
+    alarms: list[AlarmData]
+    text: str
+
+
+def list_alarms(*, connection: ConnectionOptions) -> Alarms:
     """Returns the cluster's alarms and the status of its members. Raises Refused, EtcdError, InvalidEndpoint."""
-    with EndpointPool(connection_of(params)) as pool:
-        return {"changed": False, **alarm_data(observe_with_quotas(pool))}
+    with EndpointPool(connection_of(connection)) as pool:
+        return alarm_data(observe_with_quotas(pool))
 
 
 def observe_with_quotas(pool: EndpointPool) -> Cluster:
@@ -29,9 +45,9 @@ def observe_with_quotas(pool: EndpointPool) -> Cluster:
     return with_metrics(pool, observe(pool))
 
 
-def alarm_data(cluster: Cluster) -> Result:
+def alarm_data(cluster: Cluster) -> Alarms:
     """Returns the result fields that describe the cluster, its members and their alarms."""
-    alarms = []
+    alarms: list[AlarmData] = []
     for alarm in alarms_of(cluster):
         member = cluster.member(alarm.member_id)
         member_entry = member_data(cluster, member) if member else None

@@ -10,34 +10,43 @@ from dataclasses import replace
 
 from .._core.deploy.authentication import ROOT, diff_text
 from .._core.output.report import step_data
+from .._core.records.cluster import Enabled, MoveData
 from .._core.state.steps import Step
 from .._operations.admin.authentication import enable_authentication
 from .._operations.cluster.endpoint_pool import EndpointPool
-from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
-from .etcd_module import EtcdModule
-from .results import Result, run_module
+from .connection import connection_of
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
+    from .._core.refusals.advice import Text
 
 
-def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "state": {"type": "str", "choices": ["enabled"], "default": "enabled"},
-            "root_password": {"type": "str", "required": True, "no_log": True},
-            **ACCEPT,
-            **CONNECTION,
-            **WAIT,
-        },
-        required_together=CONNECTION_TOGETHER,
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: enable(module.params, module.check_mode))
+class AuthenticationResult(Enabled):
+    """The result of etcd_authentication."""
+
+    enabled: bool
+    users: list[str]
+    plan: list[MoveData]
+    done: list[MoveData]
+    diff: dict[str, str]
+    warnings: list[Text]
 
 
-def enable(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+def enable(
+    *,
+    connection: ConnectionOptions,
+    root_password: str,
+    state: str = "enabled",
+    accept: t.Sequence[str] = (),
+    wait_timeout: float = 120.0,
+    stall_timeout: float = 60.0,
+    check_mode: bool = False,
+) -> AuthenticationResult:
     """Enables authentication. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
-    connection = replace(connection_of(params), username=ROOT, password=params["root_password"])
-    with EndpointPool(connection) as pool:
-        outcome = enable_authentication(pool, frozenset(params["accept"]), params["wait_timeout"], check_mode)
+    # The module has these options, but there is only one state, and no wait for a learner.
+    del state, stall_timeout
+    with EndpointPool(replace(connection_of(connection), username=ROOT, password=root_password)) as pool:
+        outcome = enable_authentication(pool, frozenset(accept), wait_timeout, check_mode)
     steps = [step_data(Step(step)) for step in outcome.plan.steps]
     return {
         "changed": bool(steps),

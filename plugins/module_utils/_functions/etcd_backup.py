@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The host side of etcd_backup: stages a snapshot for Ansible to fetch."""
+"""The host side of etcd_backup: stages a snapshot for the controller to fetch, or rehearses an uploaded one."""
 
 from __future__ import annotations
 
@@ -14,56 +14,110 @@ from .._operations.backup.verification import read_copy, read_snapshot
 from .._operations.cluster.exceptions import Refused
 from .._operations.restore.rehearsal import rehearse
 from . import etcd_data_dir_snapshot, etcd_snapshot
-from .results import Result, failure_result
+from .failures import failure_result
+from .results import Outcome
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
+    from .etcd_snapshot import ProvidedSnapshot
+    from .results import Result
 
 
-def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Saves a snapshot at `staging`, or checks the backup `src`. Raises Refused, EtcdError, InvalidEndpoint."""
-    path = params["staging"]
+class Rehearsal(Outcome):
+    """A failed rehearsal has `refusal` and `msg` but not `failed`, so that the controller can keep the backup."""
+
+    rehearsed: bool
+
+
+class StagedBackup(Rehearsal):
+    """A stale snapshot is reported like a failed rehearsal, except in check mode, where it is a failure."""
+
+    # None in check mode.
+    snapshot: Result | None
+    damaged_members: list[str]
+
+
+class CheckedBackup(Rehearsal):
+    """The result for an existing backup. The lists are empty."""
+
+    damaged_members: list[str]
+    removed: list[str]
+
+
+def stage_backup(
+    *,
+    staging: str,
+    connection: ConnectionOptions,
+    data_dir: str = "",
+    wal_dir: str = "",
+    program: str = "",
+    database_only: bool = False,
+    accept: t.Sequence[str] = (),
+    rehearse_with: str = "",
+    wait_timeout: float = 600.0,
+    stall_timeout: float = 60.0,
+    check_mode: bool = False,
+) -> StagedBackup:
+    """Saves a snapshot of `data_dir` or else of the cluster at `staging`. Raises Refused, EtcdError, InvalidEndpoint."""
     if not check_mode:
-        remove_abandoned(path)
-    if params["src"]:
-        return {"changed": False, "removed": [], "damaged_members": [], **_check_existing_backup(params)}
-    result = {"rehearsed": False, "damaged_members": [], **_take_snapshot(params, path, check_mode)}
-    if check_mode:
-        return result
-    # The action plugin stores a stale snapshot before it fails the task with the refusal.
-    result.pop("failed", None)
-    if params["rehearse_with"]:
-        if params["data_dir"]:
-            # The rehearsal was part of taking the snapshot.
-            result["rehearsed"] = True
-        else:
-            result.update(_try_rehearsal(path, params["rehearse_with"], result["snapshot"]["sha256"]))
-    give_to_owner(path, os.path.dirname(path))
+        remove_abandoned(staging)
+    result: StagedBackup
+    if data_dir:
+        # This includes the rehearsal, without which it refuses a running member.
+        saved = etcd_data_dir_snapshot.provide_snapshot(
+            data_dir=data_dir,
+            wal_dir=wal_dir,
+            program=program,
+            dest=staging,
+            force=True,
+            database_only=database_only,
+            accept=accept,
+            rehearse_with=rehearse_with,
+            wait_timeout=wait_timeout,
+            check_mode=check_mode,
+        )
+        result = {**saved, "rehearsed": bool(rehearse_with) and not check_mode, "damaged_members": []}
+    else:
+        result = _stage_download(staging, connection, rehearse_with, stall_timeout, check_mode)
+    if not check_mode:
+        give_to_owner(staging, os.path.dirname(staging))
     return result
 
 
-def _take_snapshot(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> Result:
-    """Saves a snapshot at `path`: from `data_dir` if that is set, and otherwise from the running cluster."""
-    options = {**params, "dest": path, "state": "present", "force": True, "keep": None, "keep_days": None}
-    if params["data_dir"]:
-        # etcd_data_dir_snapshot runs its own rehearsal, without which it refuses a running member.
-        return etcd_data_dir_snapshot.provide_snapshot(options, check_mode)
-    return etcd_snapshot.provide_snapshot({**options, "rehearse_with": None}, check_mode)
+def check_room(*, staging: str, size: int, check_mode: bool = False) -> CheckedBackup:
+    """Requires disk space for the upload of a backup. Raises Refused.
 
-
-def _check_existing_backup(params: t.Mapping[str, t.Any]) -> Result:
-    """Checks the disk space for the backup `src` if `staging_size` is set, and otherwise rehearses its restore.
-
-    The action plugin calls the module before and after it copies `src` to the host.
+    First deletes the files of killed runs, which check mode must leave.
     """
-    if params["staging_size"]:
-        require_disk_space(params["staging"], params["staging_size"])
-        return {"rehearsed": False}
-    return _try_rehearsal(params["staging"], params["rehearse_with"])
+    if not check_mode:
+        remove_abandoned(staging)
+    require_disk_space(staging, size)
+    return {"rehearsed": False, "removed": [], "damaged_members": []}
 
 
-def _try_rehearsal(path: str, program: str, verified_sha256: str = "") -> Result:
-    """Rehearses a restore of the snapshot. Returns `rehearsed`, and the refusal if the rehearsal has failed."""
+def rehearse_staged(*, staging: str, rehearse_with: str) -> CheckedBackup:
+    """Rehearses the restore of an uploaded backup."""
+    return {**_try_rehearsal(staging, rehearse_with), "removed": [], "damaged_members": []}
+
+
+def _stage_download(
+    staging: str, connection: ConnectionOptions, rehearse_with: str, stall_timeout: float, check_mode: bool
+) -> ProvidedSnapshot:
+    """Saves a snapshot of the running cluster, which stays even if it is stale or its rehearsal fails."""
+    result = etcd_snapshot.provide_snapshot(
+        dest=staging, connection=connection, force=True, stall_timeout=stall_timeout, check_mode=check_mode
+    )
+    if check_mode:
+        return result
+    result.pop("failed", None)
+    if rehearse_with and result["snapshot"]:
+        return {**result, **_try_rehearsal(staging, rehearse_with, result["snapshot"]["sha256"])}
+    return result
+
+
+def _try_rehearsal(path: str, program: str, verified_sha256: str = "") -> Rehearsal:
     try:
         rehearse(read_copy(path, verified_sha256) if verified_sha256 else read_snapshot(path), program)
     except Refused as refused:
-        # Not raised, so that the action plugin can keep the backup before it fails the task.
-        return {"rehearsed": False, **failure_result(refused)}
+        return {**failure_result(refused), "rehearsed": False}
     return {"rehearsed": True}

@@ -12,50 +12,28 @@ from .._core.refusals.refusal import UNUSABLE_CERTIFICATE, Refusal
 from .._core.tls.certificate_problems import CertificateUse
 from .._operations.cluster.exceptions import Refused
 from .._operations.tls.certificate_files import Reader, find_problems, read_unchanged
-from .etcd_module import EtcdModule
-from .results import Result, run_module
+from .results import Outcome
 
-CERTIFICATE: dict[str, t.Any] = {
-    "certificate": {"type": "path", "required": True},
-    "key": {"type": "path", "required": True, "no_log": False},
-    "ca_cert": {"type": "path", "required": True},
-    "names": {"type": "list", "elements": "str", "default": []},
-    "usages": {
-        "type": "list",
-        "elements": "str",
-        "choices": ["serverAuth", "clientAuth"],
-        "default": ["serverAuth", "clientAuth"],
-    },
-    "anonymous": {"type": "bool", "default": False},
-}
+if t.TYPE_CHECKING:
+    from .._core.records.checks import CertificateOptions
 
 
-def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "certificates": {"type": "list", "elements": "dict", "required": True, "options": CERTIFICATE},
-        },
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: check_certificates(module.params))
-
-
-def check_certificates(params: t.Mapping[str, t.Any]) -> Result:
-    """Checks that the certificates are usable, and returns the module's result. Raises Refused with all problems."""
-    check_files(params["certificates"], read_unchanged)
+def check_certificates(*, certificates: t.Sequence[CertificateOptions]) -> Outcome:
+    """Checks that etcd can use the files as they are. Raises Refused with all problems."""
+    check_files(certificates, read_unchanged)
     return {"changed": False}
 
 
-def check_files(certificates: t.Iterable[t.Mapping[str, t.Any]], read: Reader) -> None:
+def check_files(certificates: t.Iterable[CertificateOptions], read: Reader) -> None:
     """Checks each certificate against its key, CA, names and usages. Raises Refused with all problems."""
     uses = [
         CertificateUse(
             certificate=options["certificate"],
             key=options["key"],
             ca_cert=options["ca_cert"],
-            names=tuple(name.strip("[]") for name in options["names"]),
-            usages=tuple(options["usages"]),
-            is_anonymous=options["anonymous"],
+            names=tuple(name.strip("[]") for name in options.get("names", ())),
+            usages=tuple(options.get("usages", ("serverAuth", "clientAuth"))),
+            is_anonymous=options.get("anonymous", False),
         )
         for options in certificates
     ]

@@ -14,12 +14,13 @@ from .._core.health.causes import causes_first
 from .._core.health.concerns import find_concerns, name_of, unverified_links
 from .._core.health.performance import performance_findings
 from .._core.member.join import EXISTING, initial_cluster, initial_cluster_names
-from .._core.output.report import cluster_data, member_status_data, sorted_members
+from .._core.output.report import cluster_data, member_status_data, move_data, refusal_data, sorted_members
+from .._core.records.cluster import PlannedMoves, StatusData
 from .._core.refusals.advice import MODULE
 from .._core.state.finding import Finding
 from .._core.state.model import Cluster, hex_id
 from .._core.state.quorum import is_healthy_cluster
-from .._core.state.version_skew import versions_data
+from .._core.state.version_skew import VersionsData, versions_data
 from .._operations.cluster.disks import explain_login_refusal, with_slow_disks
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
@@ -29,64 +30,79 @@ from .._operations.cluster.observe import observe
 from .._operations.cluster.revisions import compare_revisions
 from .._operations.cluster.unauthenticated import with_metrics
 from .._operations.tls.expiring import expiring_certificates
-from .advice_context import advice_context
-from .arguments import CONNECTION, CONNECTION_TOGETHER, connection_of
-from .etcd_module import EtcdModule
-from .results import Result, run_module
+from .connection import connection_of
+
+if t.TYPE_CHECKING:
+    from .._core.records.cluster import FindingData, MoveData
+    from .._core.records.connection import ConnectionOptions
+    from .results import Result
 
 
-def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "hash": {"type": "bool", "default": False},
-            "count_keys": {"type": "bool", "default": False},
-            "expires_within_days": {"type": "float", "default": 30.0},
-            "desired_members": {
-                "type": "list",
-                "elements": "dict",
-                "options": {
-                    "name": {"type": "str", "required": True},
-                    "peer_urls": {"type": "list", "elements": "str", "required": True},
-                },
-            },
-            **CONNECTION,
-        },
-        required_together=CONNECTION_TOGETHER,
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: describe_cluster(module.params))
+class DesiredMemberData(t.TypedDict):
+    name: str
+    peer_urls: list[str]
 
 
-def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
+class HashData(t.TypedDict):
+    """The members' keyspace hashes at one revision, and the errors of those without one, by member ID."""
+
+    revision: int
+    consistent: bool | None
+    hashes: dict[str, int]
+    errors: dict[str, str]
+
+
+class _Requested(PlannedMoves, total=False):
+    """The fields that are only returned with `count_keys`, `hash` and `desired_members`."""
+
+    key_count: int | None
+    hash: HashData
+    refusal: Result | None
+
+
+class ClusterInfo(StatusData, VersionsData, _Requested):
+    """The result of etcd_cluster_info. Its `members` include their status."""
+
+    initial_cluster: str
+    initial_cluster_state: str
+    warnings: list[str]
+
+
+def describe_cluster(
+    *,
+    connection: ConnectionOptions,
+    hash: bool = False,  # noqa: A002  # pylint: disable=redefined-builtin  # the module's option
+    count_keys: bool = False,
+    expires_within_days: float = 30.0,
+    desired_members: t.Sequence[DesiredMemberData] | None = None,
+    context: str = MODULE,
+) -> ClusterInfo:
     """Returns the cluster state.
 
     Raises EtcdError, InvalidEndpoint, and Refused if the desired members are invalid or login is impossible.
     """
-    desired_members = None
-    if params["desired_members"] is not None:
-        desired_members = _parse_desired_members(params["desired_members"])
-    connection = connection_of(params)
-    optional_fields: Result = {}
-    with EndpointPool(connection) as pool:
+    desired = None if desired_members is None else _parse_desired_members(desired_members)
+    access = connection_of(connection)
+    requested: _Requested = {}
+    with EndpointPool(access) as pool:
         cluster = _observe_in_detail(pool)
         revision_findings = compare_revisions(pool, cluster)
-        comparison = compare_keyspaces(pool, cluster) if params["hash"] else None
-        if params.get("count_keys"):
-            optional_fields["key_count"] = _key_count(pool, cluster)
-    expiring = expiring_certificates(connection, cluster, params["expires_within_days"])
+        comparison = compare_keyspaces(pool, cluster) if hash else None
+        if count_keys:
+            requested["key_count"] = _key_count(pool, cluster)
+    expiring = expiring_certificates(access, cluster, expires_within_days)
 
     problems = list(revision_findings)
     if comparison is not None:
         reported = {(finding.code, finding.member) for finding in revision_findings}
         hash_findings = _hash_concerns(cluster, comparison)
         problems += [finding for finding in hash_findings if (finding.code, finding.member) not in reported]
-        optional_fields["hash"] = _hash_data(comparison, revision_findings)
+        requested["hash"] = _hash_data(comparison, revision_findings)
     problems += find_concerns(cluster, expiring)
 
-    result = {"changed": False, **_cluster_state(cluster, problems), **optional_fields}
-    if desired_members is not None:
-        result.update(_plan_membership(cluster, desired_members))
-    return result
+    if desired is not None:
+        requested["plan"], requested["refusal"] = _plan_membership(cluster, desired)
+    return _cluster_info(cluster, problems, requested, context)
 
 
 def _observe_in_detail(pool: EndpointPool) -> Cluster:
@@ -110,9 +126,8 @@ def _key_count(pool: EndpointPool, cluster: Cluster) -> int | None:
         return None
 
 
-def _cluster_state(cluster: Cluster, problems: t.Sequence[Finding]) -> Result:
-    """Returns the result fields for the members and the cluster's health. `problems` are reported as concerns."""
-    context = advice_context()
+def _cluster_info(cluster: Cluster, problems: t.Sequence[Finding], requested: _Requested, context: str) -> ClusterInfo:
+    """Returns the result: the members, the cluster's health and `requested`. `problems` are reported as concerns."""
     # Not a concern, because nothing is known to be wrong.
     unverified = list(unverified_links(cluster))
     performance = performance_findings(cluster, time.time())
@@ -122,17 +137,19 @@ def _cluster_state(cluster: Cluster, problems: t.Sequence[Finding]) -> Result:
     other_performance = [finding for finding in performance if finding not in causes]
     findings = causes_first([*causes, *problems, *unverified, *other_performance])
     return {
+        "changed": False,
         **cluster_data(cluster),
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
         "has_quorum": cluster.has_quorum,
         **versions_data(cluster),
         "healthy": is_healthy_cluster(cluster) and not cluster.disconnected_pairs,
         "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in all_concerns],
-        "findings": [finding.module_data(context) for finding in findings],
+        "findings": [t.cast("FindingData", finding.module_data(context)) for finding in findings],
         # The role reports them itself.
         "warnings": [concern.text(context) for concern in (*all_concerns, *unverified) if context == MODULE],
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),
         "initial_cluster_state": EXISTING,
+        **requested,
     }
 
 
@@ -151,7 +168,7 @@ def _hash_concerns(cluster: Cluster, comparison: KeyspaceComparison) -> list[Fin
     return list(consistency.hash_differences(cluster, hashes, comparison.revision))
 
 
-def _hash_data(comparison: KeyspaceComparison, revision_findings: t.Sequence[Finding]) -> Result:
+def _hash_data(comparison: KeyspaceComparison, revision_findings: t.Sequence[Finding]) -> HashData:
     """Returns the result field `hash`: each member's keyspace hash, and whether the members have the same data."""
     # The hashes end at the lowest revision, so they are equal if a member has lost only the latest writes.
     revisions_differ = any(finding.code == "data_differs" for finding in revision_findings)
@@ -163,7 +180,7 @@ def _hash_data(comparison: KeyspaceComparison, revision_findings: t.Sequence[Fin
     }
 
 
-def _parse_desired_members(desired: t.Sequence[t.Mapping[str, t.Any]]) -> tuple[tuple[str, tuple[str, ...]], ...]:
+def _parse_desired_members(desired: t.Sequence[DesiredMemberData]) -> tuple[tuple[str, tuple[str, ...]], ...]:
     """Returns the name and normalized peer URLs of each member. Raises Refused for an invalid URL."""
     # Imported lazily: every import slows each task, and most tasks request no plan.
     from .identity_options import peer_urls_of  # pylint: disable=import-outside-toplevel
@@ -171,14 +188,13 @@ def _parse_desired_members(desired: t.Sequence[t.Mapping[str, t.Any]]) -> tuple[
     return tuple((member["name"], peer_urls_of(member["peer_urls"])) for member in desired)
 
 
-def _plan_membership(cluster: Cluster, desired: tuple[tuple[str, tuple[str, ...]], ...]) -> Result:
+def _plan_membership(
+    cluster: Cluster, desired: tuple[tuple[str, tuple[str, ...]], ...]
+) -> tuple[list[MoveData], Result | None]:
     """Returns the allowed moves toward the desired (name, peer URLs) members, and the first refusal, if any."""
     from .._core.deploy.convergence import DesiredMember, plan_moves  # pylint: disable=import-outside-toplevel
-    from .._core.output.report import move_data, refusal_data  # pylint: disable=import-outside-toplevel
 
     planned_moves = plan_moves(cluster, tuple(DesiredMember(name, urls) for name, urls in desired))
     first_refusal = next((move.refusal for move in planned_moves if move.refusal is not None), None)
-    return {
-        "plan": [move_data(move) for move in planned_moves if move.refusal is None],
-        "refusal": refusal_data(first_refusal) if first_refusal else None,
-    }
+    allowed = [move_data(move) for move in planned_moves if move.refusal is None]
+    return allowed, refusal_data(first_refusal) if first_refusal else None

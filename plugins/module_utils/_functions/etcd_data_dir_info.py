@@ -8,34 +8,23 @@ from __future__ import annotations
 import typing as t
 from dataclasses import asdict
 
+from .._core.records.snapshots import DataDirInfo, DirectoryData
 from .._core.state.model import Member, hex_id
 from .._operations.data.replay import read_with_replay
-from .etcd_module import EtcdModule
-
-Result = t.Dict[str, t.Any]
+from .results import Outcome, Result
 
 
-def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "data_dir": {"type": "path", "required": True},
-            "wal_dir": {"type": "path"},
-            "count_keys": {"type": "bool", "default": False},
-        },
-        supports_check_mode=True,
-    )
-    module.exit_json(**describe_data_dir(module.params))
+class DescribedDataDir(Outcome, DataDirInfo):
+    """`directory` has all fields that the module documents, of which DirectoryData lists those that the role reads."""
 
 
-def describe_data_dir(params: t.Mapping[str, t.Any]) -> Result:
-    """Returns the IDs, Raft position, members, alarms and damage found in a data directory, as the module's result."""
-    directory = read_with_replay(params["data_dir"], params["wal_dir"] or "", params["count_keys"])
+def describe_data_dir(*, data_dir: str, wal_dir: str = "", count_keys: bool = False) -> DescribedDataDir:
+    """Returns the IDs, Raft position, members, alarms and damage found in a data directory."""
+    directory = read_with_replay(data_dir, wal_dir, count_keys)
     alarms = None
     if directory.alarms is not None:
         alarms = [{"member_id": hex_id(member_id), "alarm": alarm} for member_id, alarm in directory.alarms]
-    return {
-        "changed": False,
-        "directory": {
+    fields = {
             **asdict(directory),
             "cluster_id": _hex_id_or_none(directory.cluster_id),
             "member_id": _hex_id_or_none(directory.member_id),
@@ -52,8 +41,8 @@ def describe_data_dir(params: t.Mapping[str, t.Any]) -> Result:
             "roles": _list_or_none(directory.roles),
             "alarms": alarms,
             "damaged": list(directory.damaged),
-        },
     }
+    return {"changed": False, "directory": t.cast(DirectoryData, fields)}
 
 
 def _hex_id_or_none(value: int | None) -> str | None:

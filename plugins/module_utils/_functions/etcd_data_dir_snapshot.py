@@ -11,21 +11,34 @@ import typing as t
 from .._operations.backup.snapshot_records import record_warnings, snapshot_data
 from .._operations.backup.verification import read_snapshot
 from .._operations.restore.data_dir_snapshot import StoppedMember, save_stopped_member
-from .results import Result
+from .results import Outcome, Result
 
 
-def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+class SavedSnapshot(Outcome):
+    # None if check mode has taken none.
+    snapshot: Result | None
+
+
+def provide_snapshot(
+    *,
+    data_dir: str,
+    dest: str,
+    wal_dir: str = "",
+    program: str = "/usr/bin/etcd",
+    force: bool = False,
+    database_only: bool = False,
+    accept: t.Sequence[str] = (),
+    rehearse_with: str = "",
+    wait_timeout: float = 600.0,
+    check_mode: bool = False,
+) -> SavedSnapshot:
     """Saves a snapshot of `data_dir` at `dest`, or verifies the file that is there. Raises Refused, EtcdError."""
-    path = os.path.abspath(params["dest"])
+    path = os.path.abspath(dest)
     exists = os.path.lexists(path)
-    needs_snapshot = params["force"] or not exists
-    member = StoppedMember(
-        params["data_dir"], params["wal_dir"] or "", params["program"], params["database_only"], params["accept"]
-    )
+    needs_snapshot = force or not exists
     if needs_snapshot:
-        snapshot, warnings = save_stopped_member(
-            member, path, params["wait_timeout"], check_mode, params["rehearse_with"]
-        )
+        member = StoppedMember(data_dir, wal_dir, program, database_only, accept)
+        snapshot, warnings = save_stopped_member(member, path, wait_timeout, check_mode, rehearse_with)
     else:
         snapshot = read_snapshot(path)
         warnings = []

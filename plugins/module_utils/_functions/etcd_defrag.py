@@ -13,24 +13,56 @@ from .._core.state.model import Cluster, hex_id
 from .._operations.admin.maintenance import maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .connection import connection_of
-from .maintenance import check_mode_diff, maintenance_data, under_lease, with_space_check
-from .results import Result
+from .maintenance import (
+    DiskOption,
+    LeaseOption,
+    MaintenanceOutcome,
+    check_mode_diff,
+    maintenance_data,
+    under_lease,
+    with_space_check,
+)
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
 
 
-def defragment(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Defragments the members that exceed the thresholds. Raises ApplyFailed, InvalidEndpoint."""
-    names = params["members"] or ()
-    accept = frozenset(params["accept"])
-    threshold = Threshold(params["threshold"], params["min_size"])
+class SkippedMember(t.TypedDict):
+    id: str
+    name: str
+    reason: str
+
+
+class DefragResult(MaintenanceOutcome):
+    """The result of etcd_defrag."""
+
+    # Not named `skipped`, because Ansible would report the task as skipped.
+    left_alone: list[SkippedMember]
+    diff: dict[str, str]
+
+
+def defragment(
+    *,
+    connection: ConnectionOptions,
+    threshold: float = 50.0,
+    min_size: int = 104857600,
+    members: t.Sequence[str] = (),
+    disks: t.Sequence[DiskOption] | None = None,
+    lease: LeaseOption | None = None,
+    accept: t.Sequence[str] = (),
+    wait_timeout: float = 120.0,
+    check_mode: bool = False,
+) -> DefragResult:
+    """Defragments the members that exceed the thresholds. Raises Refused, ApplyFailed, InvalidEndpoint."""
+    limits = Threshold(threshold, min_size)
     planner = with_space_check(
-        params, lambda cluster, done: plan_defragmentation(cluster, names, threshold, accept, done)
+        lambda cluster, done: plan_defragmentation(cluster, members, limits, frozenset(accept), done), disks, accept
     )
-    with EndpointPool(connection_of(params)) as pool, under_lease(params, check_mode, planner) as leased_planner:
-        outcome = maintain(pool, leased_planner, params["wait_timeout"], check_mode)
+    with EndpointPool(connection_of(connection)) as pool, under_lease(lease, check_mode, planner) as leased_planner:
+        outcome = maintain(pool, leased_planner, wait_timeout, check_mode)
     return {
         **maintenance_data(outcome, check_mode),
-        # Not named `skipped`, because Ansible would report the task as skipped.
-        "left_alone": [_skip_data(skip) for skip in skipped_members(outcome.before, names, threshold, outcome.done)],
+        "left_alone": [_skip_data(skip) for skip in skipped_members(outcome.before, members, limits, outcome.done)],
         "diff": {
             "before": _sizes_text(outcome.before),
             "after": _sizes_text(outcome.after) + check_mode_diff(outcome, check_mode),
@@ -38,7 +70,7 @@ def defragment(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     }
 
 
-def _skip_data(skip: Skip) -> Result:
+def _skip_data(skip: Skip) -> SkippedMember:
     return {"id": hex_id(skip.member.member_id), "name": skip.member.name, "reason": skip.reason}
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from .._core.output.report import cluster_data, member_status_data, sorted_members, step_data
+from .._core.records.cluster import Membership
 from .._core.rollout import downgrade as rules
 from .._core.state.versions import Minor
 from .._operations.admin import downgrade
@@ -15,19 +16,42 @@ from .._operations.admin.downgrade import Outcome
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .connection import connection_of
-from .results import Result, waits_data
+from .waits import waits_data
+
+if t.TYPE_CHECKING:
+    from .._core.records.cluster import MoveData
+    from .._core.records.connection import ConnectionOptions
+    from .results import Result
 
 
-def ensure_downgrade(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+class DowngradeResult(Membership):
+    """The result of etcd_downgrade. Its `members` include their status."""
+
+    # The version to which a downgrade is enabled, if any.
+    target: str | None
+    plan: list[MoveData]
+    done: list[MoveData]
+    waits: list[Result]
+    text: str
+    diff: dict[str, str]
+
+
+def ensure_downgrade(
+    *,
+    connection: ConnectionOptions,
+    state: str = "enabled",
+    release: str = "",
+    wait_timeout: float = 120.0,
+    check_mode: bool = False,
+) -> DowngradeResult:
     """Validates, enables, cancels or waits for a downgrade. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
-    operation = _OPERATIONS[params["state"]]
-    minor = rules.parse_target(params["release"] or "")
-    if minor is None and params["state"] != "cancelled":
-        raise Refused(rules.invalid_target(params["release"]))
-    with EndpointPool(connection_of(params)) as pool:
+    minor = rules.parse_target(release)
+    if minor is None and state != "cancelled":
+        raise Refused(rules.invalid_target(release))
+    with EndpointPool(connection_of(connection)) as pool:
         # Only a cancellation can lack a target version, and it ignores the placeholder.
-        outcome = operation(pool, minor or (0, 0), params["wait_timeout"], check_mode)
-    return _module_result(outcome, only_validates=params["state"] == "validated")
+        outcome = _OPERATIONS[state](pool, minor or (0, 0), wait_timeout, check_mode)
+    return _downgrade_result(outcome, only_validates=state == "validated")
 
 
 _OPERATIONS: t.Mapping[str, t.Callable[[EndpointPool, Minor, float, bool], Outcome]] = {
@@ -38,8 +62,8 @@ _OPERATIONS: t.Mapping[str, t.Callable[[EndpointPool, Minor, float, bool], Outco
 }
 
 
-def _module_result(outcome: Outcome, only_validates: bool) -> Result:
-    """Returns the module's result. A validation reports the unchanged cluster, and no planned steps."""
+def _downgrade_result(outcome: Outcome, only_validates: bool) -> DowngradeResult:
+    """Returns the result for an outcome. A validation reports the unchanged cluster, and no planned steps."""
     cluster = outcome.after
     steps = outcome.steps
     if only_validates:

@@ -12,41 +12,36 @@ from .._core.member.plan import STOPPABLE, Goal
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.startup import wait_for_response
 from .._operations.member.apply import apply
-from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
-from .etcd_module import EtcdModule
-from .outcome import outcome_data
-from .results import Result, run_module
+from .connection import connection_of
+from .outcome import MemberOutcome, outcome_data
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
 
 
-def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "state": {"type": "str", "choices": ["stoppable", "running", "started"], "required": True},
-            "name": {"type": "str"},
-            **ACCEPT,
-            **CONNECTION,
-            **WAIT,
-        },
-        required_if=[["state", "stoppable", ["name"]]],
-        required_together=CONNECTION_TOGETHER,
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: pass_gate(module.params, module.check_mode))
+class GateResult(MemberOutcome):
+    """The result of etcd_gate."""
+
+    # The etcd version that the member runs; None if it does not respond.
+    version: str | None
 
 
-def pass_gate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+def pass_gate(
+    *,
+    connection: ConnectionOptions,
+    state: str,
+    name: str = "",
+    accept: t.Sequence[str] = (),
+    wait_timeout: float = 120.0,
+    stall_timeout: float = 60.0,
+    check_mode: bool = False,
+) -> GateResult:
     """Waits for `state`, such as until a member can stop safely. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
-    goal = Goal(params["state"], Identity(name=params["name"] or ""), accept=frozenset(params["accept"]))
-    with EndpointPool(connection_of(params)) as pool:
-        if params["state"] != STOPPABLE:
-            wait_for_response(pool, params["wait_timeout"])
-        outcome = apply(
-            pool,
-            goal,
-            wait_timeout=params["wait_timeout"],
-            stall_timeout=params["stall_timeout"],
-            check_mode=check_mode,
-        )
+    goal = Goal(state, Identity(name=name), accept=frozenset(accept))
+    with EndpointPool(connection_of(connection)) as pool:
+        if state != STOPPABLE:
+            wait_for_response(pool, wait_timeout)
+        outcome = apply(pool, goal, wait_timeout=wait_timeout, stall_timeout=stall_timeout, check_mode=check_mode)
     status = outcome.after.status_of(outcome.target.member_id) if outcome.target else None
     version = status.version if status else None
     return {**outcome_data(outcome, check_mode), "version": version}

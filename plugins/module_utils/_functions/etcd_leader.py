@@ -16,27 +16,34 @@ from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe
 from .._operations.member.apply import apply
 from .connection import connection_of
-from .outcome import outcome_data
-from .results import Result
+from .outcome import MemberOutcome, outcome_data
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
 
 
-def move_leadership(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Transfers leadership to the member in the option `member`, or away from that in `away_from`.
+def move_leadership(
+    *,
+    connection: ConnectionOptions,
+    member: str = "",
+    away_from: str = "",
+    wait_timeout: float = 120.0,
+    check_mode: bool = False,
+) -> MemberOutcome:
+    """Transfers leadership to `member`, or away from `away_from`. Each is a member's name or ID.
 
     Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint.
     """
-    state = LEADER if params["member"] is not None else FOLLOWER
-    name_or_id = params["member"] or params["away_from"]
+    name_or_id = member or away_from
     if not name_or_id:
         raise Refused(
             Refusal(
                 codes.AMBIGUOUS_IDENTITY, "the member name is empty", "Set member or away_from to a member name or ID."
             )
         )
-    with EndpointPool(connection_of(params)) as pool:
-        goal = Goal(state, _resolve_identity(pool, name_or_id))
-        timeout = params["wait_timeout"]
-        outcome = apply(pool, goal, wait_timeout=timeout, stall_timeout=timeout, check_mode=check_mode)
+    with EndpointPool(connection_of(connection)) as pool:
+        goal = Goal(LEADER if member else FOLLOWER, _resolve_identity(pool, name_or_id))
+        outcome = apply(pool, goal, wait_timeout=wait_timeout, stall_timeout=wait_timeout, check_mode=check_mode)
     return outcome_data(outcome, check_mode)
 
 

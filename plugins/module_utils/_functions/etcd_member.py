@@ -7,57 +7,63 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.member.identity import Identity
-from .._core.member.plan import PRESENT, PROMOTED, Goal, MemberCheck
+from .._core.member.plan import PRESENT, PROMOTED, Goal
 from .._core.output.masking import join_settings_check
 from .._core.output.report import joining_data
+from .._core.records.cluster import JoinSettings
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.member.apply import apply
-from .advice_context import is_interim
 from .connection import connection_of
-from .identity_options import identity_of
-from .outcome import outcome_data
-from .results import Result
+from .identity_options import identity_of, require_valid_name
+from .outcome import MemberOutcome, outcome_data
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
 
 
-def ensure_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Adds, promotes, updates or removes a member. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
-    goal = goal_of(params, check_mode)
-    with EndpointPool(connection_of(params)) as pool:
-        outcome = apply(
-            pool,
-            goal,
-            wait_timeout=params["wait_timeout"],
-            stall_timeout=params["stall_timeout"],
-            check_mode=check_mode,
-        )
-    join_settings = joining_data(outcome.after, outcome.target, goal.identity.name)
-    return {**outcome_data(outcome, check_mode), **join_settings}
+class MemberResult(MemberOutcome, JoinSettings):
+    """The result of etcd_member."""
 
 
-def goal_of(params: t.Mapping[str, t.Any], check_mode: bool) -> Goal:
-    """Returns the goal that a task's parameters describe. Raises Refused for invalid peer URLs and IDs."""
-    identity = identity_of(params)
-    return Goal(
-        state=params["state"],
-        identity=identity,
-        learner=params["learner"],
-        move_leader=params["move_leader"],
-        min_fault_tolerance=params["min_fault_tolerance"],
-        accept=frozenset(params["accept"]),
-        release=params["release"] or "",
-        assumes_join=check_mode and params["state"] == PROMOTED,
-        check_result=_masking_check(params, identity),
-        is_interim=is_interim(),
-    )
+def ensure_member(
+    *,
+    connection: ConnectionOptions,
+    state: str = PRESENT,
+    name: str = "",
+    peer_urls: t.Sequence[str] | None = None,
+    member_id: str | None = None,
+    learner: bool = True,
+    move_leader: bool = True,
+    release: str = "",
+    min_fault_tolerance: int = 0,
+    accept: t.Sequence[str] = (),
+    wait_timeout: float = 120.0,
+    stall_timeout: float = 60.0,
+    is_interim: bool = False,
+    masked: t.Sequence[str] = (),
+    check_mode: bool = False,
+) -> MemberResult:
+    """Adds, promotes, updates or removes a member. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint.
 
-
-def _masking_check(params: t.Mapping[str, t.Any], identity: Identity) -> MemberCheck | None:
-    """Returns a check that a new member's join settings contain no password, which Ansible would mask in the result.
-
-    Returns None unless the state is `present` and the task has a password.
+    peer_urls, member_id: an empty value is refused, because ignoring it could select another member.
+    is_interim: the caller will make further membership changes after this one.
+    masked: the passwords that Ansible masks in the result. A new member is refused if its settings contain one.
     """
-    passwords = [params[name] for name in ("password", "previous_password") if params.get(name)]
-    if params["state"] != PRESENT or not passwords:
-        return None
-    return join_settings_check(identity, passwords)
+    identity = identity_of(name, peer_urls, member_id)
+    if state == PRESENT:
+        require_valid_name(identity.name)
+    goal = Goal(
+        state=state,
+        identity=identity,
+        learner=learner,
+        move_leader=move_leader,
+        min_fault_tolerance=min_fault_tolerance,
+        accept=frozenset(accept),
+        release=release,
+        assumes_join=check_mode and state == PROMOTED,
+        check_result=join_settings_check(identity, masked) if state == PRESENT and masked else None,
+        is_interim=is_interim,
+    )
+    with EndpointPool(connection_of(connection)) as pool:
+        outcome = apply(pool, goal, wait_timeout=wait_timeout, stall_timeout=stall_timeout, check_mode=check_mode)
+    return {**outcome_data(outcome, check_mode), **joining_data(outcome.after, outcome.target, identity.name)}

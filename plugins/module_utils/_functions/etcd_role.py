@@ -7,55 +7,78 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.access.permissions import HEX, READWRITE, TEXT, InvalidPermission, parse_permission, permission_data
+from .._core.access.permissions import InvalidPermission, parse_permission, permission_data
 from .._core.access.plan import ROOT
 from .._core.access.roles import RoleGoal, role_text
 from .._operations.admin.roles import ensure_role
 from .._operations.cluster.endpoint_pool import EndpointPool
-from .access import ACCESS_OPTIONS, plan_data
+from .access import AccessChange, plan_data
 from .connection import connection_of
-from .etcd_module import EXACT
-from .results import Result
+from .results import Failed
 
-ARGUMENTS: dict[str, dict[str, t.Any]] = {
-    "name": {"type": "str", "required": True},
-    "permissions": {
-        "type": "list",
-        "elements": "dict",
-        "options": {
-            "key": {"type": "str", "no_log": False, **EXACT},
-            "prefix": {"type": "str", **EXACT},
-            "range_end": {"type": "str", **EXACT},
-            "encoding": {"type": "str", "choices": [TEXT, HEX], "default": TEXT},
-            "access": {"type": "str", "choices": ["read", "write", READWRITE], "required": True},
-        },
-    },
-    **ACCESS_OPTIONS,
-}
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
+    from .._core.state.model import Permission
 
 
-def option_problem(params: t.Mapping[str, t.Any]) -> str:
-    """Returns the first problem with the options that the argument specification cannot express; empty if none."""
-    if params["name"] == ROOT and params["permissions"] is not None:
-        return "permissions cannot be set for the role root, which permits everything: omit them, or use another role"
-    for index, entry in enumerate(params["permissions"] or ()):
-        try:
-            parse_permission(entry)
-        except InvalidPermission as problem:
-            return f"permissions[{index}] {problem}"
-    return ""
+class _Keys(t.TypedDict, total=False):
+    key: str | None
+    prefix: str | None
+    range_end: str | None
+    # `text`, which is the default, or `hex`.
+    encoding: str
 
 
-def manage_role(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Creates, updates or deletes an etcd role. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
-    name = params["name"]
-    entries = params["permissions"]
-    permissions = None if entries is None else tuple(map(parse_permission, entries))
-    goal = RoleGoal(name, params["state"] == "present", permissions, params["append"])
-    with EndpointPool(connection_of(params)) as pool:
-        outcome = ensure_role(pool, goal, params["wait_timeout"], check_mode)
+class PermissionOption(_Keys):
+    """The access to a `key`, to a `prefix`, or to the keys from `key` up to `range_end`."""
+
+    access: str
+
+
+class RoleResult(AccessChange):
+    """The result of etcd_role."""
+
+    name: str
+    permissions: list[dict[str, str]]
+
+
+def manage_role(
+    *,
+    connection: ConnectionOptions,
+    name: str,
+    state: str = "present",
+    permissions: t.Sequence[PermissionOption] | None = None,
+    append: bool = False,
+    wait_timeout: float = 120.0,
+    check_mode: bool = False,
+) -> RoleResult:
+    """Creates, updates or deletes an etcd role. Raises Failed, ApplyFailed, Refused, EtcdError, InvalidEndpoint.
+
+    permissions: None keeps what the role has.
+    """
+    desired = None if permissions is None else _parse_permissions(name, permissions)
+    goal = RoleGoal(name, state == "present", desired, append)
+    with EndpointPool(connection_of(connection)) as pool:
+        outcome = ensure_role(pool, goal, wait_timeout, check_mode)
     return {
         "name": name,
         "permissions": [permission_data(permission) for permission in outcome.after.permissions],
         **plan_data(outcome.plan, role_text(name, outcome.before), role_text(name, outcome.after), check_mode),
     }
+
+
+def _parse_permissions(name: str, entries: t.Sequence[PermissionOption]) -> tuple[Permission, ...]:
+    """Returns the permissions for the role `name`. Raises Failed for the role root, or for the first invalid entry."""
+    if name == ROOT:
+        raise Failed(
+            "permissions cannot be set for the role root, which permits everything: omit them, or use another role",
+            changed=False,
+            done=[],
+        )
+    permissions = []
+    for index, entry in enumerate(entries):
+        try:
+            permissions.append(parse_permission(entry))
+        except InvalidPermission as problem:
+            raise Failed(f"permissions[{index}] {problem}", changed=False, done=[]) from None
+    return tuple(permissions)

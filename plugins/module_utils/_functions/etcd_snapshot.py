@@ -24,57 +24,104 @@ from .._operations.cluster.exceptions import Refused
 from .._operations.host.atomic import flush
 from .._operations.restore.rehearsal import rehearse
 from .connection import connection_of
-from .results import Result, failure_result
+from .failures import failure_result
+from .results import Outcome
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
+    from .results import Result
 
 
-def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+class ProvidedSnapshot(Outcome):
+    """The fields that the role reads as BackupData, except that check mode may have no snapshot to describe."""
+
+    snapshot: Result | None
+    rehearsed: bool
+    damaged_members: list[str]
+    removed: list[str]
+    # Of the download. None without one.
+    seconds: float | None
+    bytes_per_second: int | None
+
+
+def provide_snapshot(
+    *,
+    dest: str,
+    connection: ConnectionOptions,
+    state: str = "present",
+    force: bool = False,
+    keep: int | None = None,
+    keep_days: float | None = None,
+    rehearse_with: str = "",
+    max_size: int | None = None,
+    skip_hash_check: bool = False,
+    stall_timeout: float = 60.0,
+    check_mode: bool = False,
+) -> ProvidedSnapshot:
     """Takes a snapshot or verifies the existing one, then deletes outdated snapshots.
 
     Raises Refused, EtcdError, InvalidEndpoint.
     """
-    path = os.path.abspath(params["dest"])
-    exists = os.path.lexists(path)
-    download = None
-    with contextlib.ExitStack() as stack:
-        snapshot: Snapshot | None
-        if params["state"] == "verified":
-            snapshot = stack.enter_context(open_snapshot(path, None, params["max_size"], params["skip_hash_check"]))
-        elif exists and not params["force"]:
-            snapshot = read_snapshot(path)
-        else:
-            download = _download_snapshot(params, path, check_mode)
-            snapshot = download.snapshot
-        rehearsed = bool(params["rehearse_with"]) and not check_mode
-        # A download includes its rehearsal.
-        if rehearsed and snapshot and not download:
-            rehearse(snapshot, params["rehearse_with"])
-        warnings = record_warnings(snapshot or path)
-    if not check_mode and not download:
-        _flush_existing(path)
-    refusal = download.refusal if download else _refusal_of_stale(params, snapshot)
-    retention = Retention() if refusal else Retention(params["keep"], params["keep_days"])
+    path = os.path.abspath(dest)
+    existed = os.path.lexists(path)
+    rehearsed = bool(rehearse_with) and not check_mode
+    if state == "present" and (force or not existed):
+        download = _download_snapshot(connection, path, rehearse_with, stall_timeout, check_mode)
+        warnings = [*download.warnings, *record_warnings(download.snapshot or path)]
+        found = _Found(download.snapshot, download.refusal, warnings, download)
+    else:
+        with contextlib.ExitStack() as stack:
+            if state == "verified":
+                snapshot = stack.enter_context(open_snapshot(path, None, max_size, skip_hash_check))
+            else:
+                snapshot = read_snapshot(path)
+            if rehearsed:
+                rehearse(snapshot, rehearse_with)
+            # Repeating a task that has failed with a stale snapshot must not make it pass.
+            refusal = without_quorum() if snapshot.is_stale and state == "present" else None
+            found = _Found(snapshot, refusal, record_warnings(snapshot))
+        if not check_mode:
+            _flush_existing(path)
+    return _finish(path, existed, found, Retention(keep, keep_days), rehearsed, check_mode)
+
+
+class _Found(t.NamedTuple):
+    """A new or existing snapshot. `refusal` says why it is stale, and `download` is None for an existing one."""
+
+    snapshot: Snapshot | None
+    refusal: Refusal | None
+    warnings: list[str]
+    download: SnapshotResult | None = None
+
+
+def _finish(
+    path: str, existed: bool, found: _Found, retention: Retention, rehearsed: bool, check_mode: bool
+) -> ProvidedSnapshot:
+    """Deletes outdated snapshots and returns the result. A stale snapshot is a failure, and deletes none."""
+    snapshot, refusal, warnings, download = found
     saved_path = snapshot.path if snapshot and download else path
     cluster_id, revision = _cluster_id_and_revision(snapshot, download)
-    removed, retention_warnings = remove_outdated(path, cluster_id, revision, retention, check_mode)
-    damaged_members = []
-    if download:
-        damaged_members = list(download.damaged)
-        warnings = [*download.warnings, *warnings]
-    paths_before = [path, *removed] if exists else removed
-    failure = {"failed": True, **failure_result(Refused(refusal))} if refusal else {}
+    removed, retention_warnings = remove_outdated(
+        path, cluster_id, revision, Retention() if refusal else retention, check_mode
+    )
+    paths_before = [path, *removed] if existed else removed
     if saved_path != path:
-        warnings.append(f"{path} is unchanged. The stale snapshot was saved as {saved_path}.")
-    return {
-        **failure,
+        warnings = [*warnings, f"{path} is unchanged. The stale snapshot was saved as {saved_path}."]
+    seconds, bytes_per_second = _speed(download)
+    result: ProvidedSnapshot = {
         "changed": bool(download or removed),
         "snapshot": snapshot_data(snapshot._replace(path=saved_path)) if snapshot else None,
         "rehearsed": rehearsed,
-        "damaged_members": damaged_members,
+        "damaged_members": list(download.damaged) if download else [],
         "removed": removed,
-        **_speed_data(download),
+        "seconds": seconds,
+        "bytes_per_second": bytes_per_second,
         "diff": {"before": _sorted_lines(paths_before), "after": _sorted_lines({path, saved_path})},
         "warnings": [*warnings, *retention_warnings],
     }
+    if refusal:
+        return {**result, **failure_result(Refused(refusal)), "failed": True}
+    return result
 
 
 def _flush_existing(path: str) -> None:
@@ -85,19 +132,14 @@ def _flush_existing(path: str) -> None:
         raise path_error(path, error) from error
 
 
-def _download_snapshot(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> SnapshotResult:
+def _download_snapshot(
+    connection: ConnectionOptions, path: str, rehearse_with: str, stall_timeout: float, check_mode: bool
+) -> SnapshotResult:
     """Saves a snapshot of the cluster at `path`, and rehearses its restore if `rehearse_with` is set."""
-    with EndpointPool(connection_of(params)) as pool:
+    with EndpointPool(connection_of(connection)) as pool:
         # The file at `path` may be the last good backup, so it is replaced only after the rehearsal.
-        test = functools.partial(rehearse, binary=params["rehearse_with"]) if params["rehearse_with"] else None
-        return take_snapshot(pool, path, params["stall_timeout"], check_mode, test)
-
-
-def _refusal_of_stale(params: t.Mapping[str, t.Any], existing: Snapshot | None) -> Refusal | None:
-    """Refuses a stale snapshot of an earlier run, so that repeating a failed task does not make it pass."""
-    if existing and existing.is_stale and params["state"] == "present":
-        return without_quorum()
-    return None
+        test = functools.partial(rehearse, binary=rehearse_with) if rehearse_with else None
+        return take_snapshot(pool, path, stall_timeout, check_mode, test)
 
 
 def _cluster_id_and_revision(
@@ -115,10 +157,8 @@ def _sorted_lines(paths: t.Iterable[str]) -> str:
     return "".join(f"{path}\n" for path in sorted(paths))
 
 
-def _speed_data(download: SnapshotResult | None) -> Result:
+def _speed(download: SnapshotResult | None) -> tuple[float | None, int | None]:
+    """Returns the seconds that a download took, and its bytes per second."""
     if download is None or download.snapshot is None:
-        return {"seconds": None, "bytes_per_second": None}
-    return {
-        "seconds": round(download.seconds, 3),
-        "bytes_per_second": int(download.snapshot.size / max(download.seconds, 0.001)),
-    }
+        return None, None
+    return round(download.seconds, 3), int(download.snapshot.size / max(download.seconds, 0.001))

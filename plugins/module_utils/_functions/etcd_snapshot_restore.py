@@ -15,6 +15,7 @@ from .._core.backup.leases import RESTORE_SECONDS
 from .._core.backup.origin import Origin, replaced_by_snapshot
 from .._core.backup.restore_checks import check_revision_bump, check_snapshot_version, check_unique_addresses
 from .._core.backup.snapshots import Snapshot
+from .._core.records.snapshots import Restored, StoredMemberData
 from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
 from .._core.state.model import hex_id
@@ -34,7 +35,7 @@ from .._operations.restore.restore import RestoreRequest, RestoreResult, restore
 from .._operations.restore.root_password import match_root_password, new_hash, read_root_hash
 from .._operations.restore.writer import NewMember
 from .identity_options import peer_urls_of
-from .results import Result
+from .results import Outcome
 
 REVISIONS_AHEAD = BUMP
 MIN_LEASE_TTL = RESTORE_SECONDS
@@ -45,82 +46,165 @@ _UNVERIFIED_PASSWORD_WARNING = (
 )
 
 
-def restore_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Validates the options, and restores one member's data directory from a snapshot. Raises Refused, EtcdError."""
-    initial_cluster = {name: peer_urls_of(urls) for name, urls in params["initial_cluster"].items()}
-    if params["name"] not in initial_cluster:
-        raise Refused(_not_a_member(params["name"], initial_cluster))
-    if params["release"] and minor_of(params["release"]) is None:
-        message = f"{params['release']!r} is not an etcd version"
+class GivenOrigin(t.TypedDict, total=False):
+    """The fields of the new cluster's Origin that the caller knows better than the snapshot."""
+
+    name: str | None
+    restored_from: str | None
+    replaces: dict[str, int] | None
+
+
+class RestoredMember(Outcome, Restored):
+    rehearsed: bool
+    # The number of keys whose leases are revoked.
+    revoked_keys: int
+
+
+class _MemberData(StoredMemberData):
+    name: str
+    peer_urls: list[str]
+
+
+class _Goal(t.NamedTuple):
+    """The member to restore and its new cluster. `members` maps names to peer URLs."""
+
+    name: str
+    members: t.Mapping[str, tuple[str, ...]]
+    token: str
+    release: str
+    bump_revision: int
+    min_revision: int
+    min_raft_index: int
+    min_lease_ttl: int
+    origin: GivenOrigin
+
+
+class _Passwords(t.NamedTuple):
+    """What the caller says about root's password."""
+
+    given: str
+    file: str
+    previous: str
+    may_reset: bool
+
+    def wanted(self) -> str:
+        """Returns the given password, or else the one in the file; empty without either."""
+        if self.given or not self.file:
+            return self.given
+        return root_login(self.file)["password"]
+
+
+class _Plan(t.NamedTuple):
+    """The member to write. `password_match` says which of the caller's passwords the snapshot has."""
+
+    member: NewMember
+    password_match: str
+    revoked_keys: int
+
+
+def restore_member(
+    *,
+    snapshot: str,
+    data_dir: str,
+    name: str,
+    initial_cluster: t.Mapping[str, t.Sequence[str]],
+    state: str = "restored",
+    wal_dir: str = "",
+    verified_sha256: str = "",
+    max_size: int | None = None,
+    skip_hash_check: bool = False,
+    rehearse_with: str = "",
+    initial_cluster_token: str = "etcd-cluster",
+    release: str = "",
+    bump_revision: int = REVISIONS_AHEAD,
+    min_revision: int = 0,
+    min_raft_index: int = 0,
+    min_lease_ttl: int = MIN_LEASE_TTL,
+    origin: GivenOrigin | None = None,
+    accept: t.Sequence[str] = (),
+    root_password: str = "",
+    root_password_file: str = "",
+    previous_root_password: str = "",
+    reset_root_password: bool = False,
+    replace: bool = False,
+    check_mode: bool = False,
+) -> RestoredMember:
+    """Restores or stages one member's data directory from a snapshot. Raises Refused, EtcdError."""
+    members = {member: peer_urls_of(urls) for member, urls in initial_cluster.items()}
+    goal = _Goal(
+        name, members, initial_cluster_token, release, bump_revision, min_revision, min_raft_index, min_lease_ttl, origin or {}
+    )
+    _require_valid(goal)
+    passwords = _Passwords(root_password, root_password_file, previous_root_password, reset_root_password)
+    read = functools.partial(read_copy, sha256=verified_sha256.lower()) if verified_sha256 else read_snapshot
+    try:
+        layout = resolve_layout(data_dir, wal_dir)
+        require_replaceable(layout, snapshot)
+        scratch_dir = None if check_mode else nearest_existing(layout.data_dir)
+        with open_snapshot(snapshot, scratch_dir, max_size, skip_hash_check, read) as opened:
+            plan = _plan_member(snapshot, opened, goal, passwords)
+            request = RestoreRequest(plan.member, layout, replace, rehearse_with)
+            is_restored = request.is_restored_in(inspect_data_dir(layout.data_dir, layout.wal_dir))
+            if not (is_restored or codes.LATER_WRITES_EXIST in accept):
+                require_latest(os.path.abspath(snapshot), opened, layout.data_dir)
+            operation = stage if state == "staged" else restore
+            restored = operation(request, check_mode)
+            if restored.was_in_place and _has_another_password(layout.database, plan.member):
+                raise Refused(restore_password.restored_with_other_password(layout.data_dir))
+            return _result(plan, restored)
+    except OSError as error:
+        raise path_error(data_dir, error) from error
+
+
+def _require_valid(goal: _Goal) -> None:
+    """Raises Refused unless the cluster has the member, its addresses are unique, and any release is a version."""
+    if goal.name not in goal.members:
+        raise Refused(_not_a_member(goal.name, goal.members))
+    if goal.release and minor_of(goal.release) is None:
+        message = f"{goal.release!r} is not an etcd version"
         raise Refused(
             Refusal(codes.VERSION_UNSUPPORTED, message, f"Set release to a version such as {EXAMPLE_VERSION}.")
         )
-    refusal = check_unique_addresses(initial_cluster)
+    refusal = check_unique_addresses(goal.members)
     if refusal:
         raise Refused(refusal)
-    try:
-        return _restore_data_dir(params, initial_cluster, check_mode)
-    except OSError as error:
-        raise path_error(params["data_dir"], error) from error
 
 
-def _restore_data_dir(
-    params: t.Mapping[str, t.Any], members: t.Mapping[str, tuple[str, ...]], check_mode: bool
-) -> Result:
-    """Checks the snapshot, and restores or stages the data directory. `members` maps names to peer URLs."""
-    path = params["snapshot"]
-    bump = params["bump_revision"]
-    layout = resolve_layout(params["data_dir"], params["wal_dir"] or "")
-    require_replaceable(layout, path)
-    scratch_dir = None if check_mode else nearest_existing(layout.data_dir)
-    limits = params.get("max_size"), bool(params.get("skip_hash_check"))
-    sha256 = params.get("verified_sha256")
-    read = functools.partial(read_copy, sha256=sha256.lower()) if sha256 else read_snapshot
-    with open_snapshot(path, scratch_dir, *limits, read) as snapshot:
-        refusal = check_snapshot_version(path, snapshot.storage_version or snapshot.cluster_version, params["release"])
-        revision_increase = max(bump, params.get("min_revision", 0) - (snapshot.revision or 0))
-        refusal = refusal or check_revision_bump(snapshot.revision or 0, revision_increase)
-        if refusal:
-            raise Refused(refusal)
-        cluster = restored_cluster(members, params["initial_cluster_token"], snapshot.sha256, bump)
-        password = _root_password(params)
-        snapshot_root_hash = read_root_hash(snapshot.path)
-        password_match = match_root_password(snapshot_root_hash, password, params.get("previous_root_password") or "")
-        root_hash = _new_root_hash(params, password_match, snapshot_root_hash, cluster.cluster_id)
-        with open_database(snapshot.path) as (read_at, _size, _in_use):
-            content = read_content(read_at)
-            revoked = [lease for lease in read_leases(read_at) if lease.ttl < params["min_lease_ttl"]]
-        member = NewMember(
-            snapshot,
-            params["name"],
-            cluster._replace(min_index=min(params.get("min_raft_index", 0), _MAX_RAFT_INDEX)),
-            revision_increase,
-            root_hash=root_hash,
-            origin=_origin(params, snapshot, content, revoked)._replace(cluster_id=hex_id(cluster.cluster_id)),
-            revoked_leases=tuple(lease.lease_id for lease in revoked),
-        )
-        request = RestoreRequest(member, layout, params["replace"], params.get("rehearse_with"))
-        is_restored = request.is_restored_in(inspect_data_dir(layout.data_dir, layout.wal_dir))
-        if not (is_restored or codes.LATER_WRITES_EXIST in params["accept"]):
-            require_latest(os.path.abspath(path), snapshot, layout.data_dir)
-        operation = stage if params["state"] == "staged" else restore
-        restored = operation(request, check_mode)
-        if restored.was_in_place and _has_another_password(layout.database, member):
-            raise Refused(restore_password.restored_with_other_password(layout.data_dir))
-        revoked_keys = sum(lease.key_count for lease in revoked)
-        return {**_module_result(member, restored, password_match), "revoked_keys": revoked_keys}
+def _plan_member(path: str, snapshot: Snapshot, goal: _Goal, passwords: _Passwords) -> _Plan:
+    """Checks the snapshot from the file at `path`, and returns the member to make of it. Raises Refused, OSError."""
+    refusal = check_snapshot_version(path, snapshot.storage_version or snapshot.cluster_version, goal.release)
+    revision_increase = max(goal.bump_revision, goal.min_revision - (snapshot.revision or 0))
+    refusal = refusal or check_revision_bump(snapshot.revision or 0, revision_increase)
+    if refusal:
+        raise Refused(refusal)
+    cluster = restored_cluster(goal.members, goal.token, snapshot.sha256, goal.bump_revision)
+    password = passwords.wanted()
+    snapshot_root_hash = read_root_hash(snapshot.path)
+    password_match = match_root_password(snapshot_root_hash, password, passwords.previous)
+    root_hash = _new_root_hash(passwords, password_match, snapshot_root_hash, cluster.cluster_id)
+    with open_database(snapshot.path) as (read_at, _size, _in_use):
+        content = read_content(read_at)
+        revoked = [lease for lease in read_leases(read_at) if lease.ttl < goal.min_lease_ttl]
+    member = NewMember(
+        snapshot,
+        goal.name,
+        cluster._replace(min_index=min(goal.min_raft_index, _MAX_RAFT_INDEX)),
+        revision_increase,
+        root_hash=root_hash,
+        origin=_origin(goal, snapshot, content, revoked)._replace(cluster_id=hex_id(cluster.cluster_id)),
+        revoked_leases=tuple(lease.lease_id for lease in revoked),
+    )
+    return _Plan(member, password_match, sum(lease.key_count for lease in revoked))
 
 
-def _origin(
-    params: t.Mapping[str, t.Any], snapshot: Snapshot, content: DatabaseContent, revoked: list[Lease]
-) -> Origin:
-    """Returns the new cluster's origin, without its ID. The snapshot supplies what the option `origin` leaves out."""
-    given = params["origin"] or {}
+def _origin(goal: _Goal, snapshot: Snapshot, content: DatabaseContent, revoked: list[Lease]) -> Origin:
+    """Returns the new cluster's origin, without its ID. The snapshot supplies what the given origin leaves out."""
+    given = goal.origin
     restored_from = given.get("restored_from") or snapshot.cluster_id or ""
     member_ids = [hex_id(member.member_id) for member in content.members or ()]
     replaced = replaced_by_snapshot(restored_from, member_ids, content.consistent_index or 0, content.origin)
     return Origin(
-        name=given.get("name") or params["initial_cluster_token"],
+        name=given.get("name") or goal.token,
         restored_from=restored_from,
         replaces=given.get("replaces") or replaced,
         # The lowest value that revokes these leases, so that a later run can use the staged data.
@@ -129,30 +213,19 @@ def _origin(
     )
 
 
-def _root_password(params: t.Mapping[str, t.Any]) -> str:
-    """Returns the option `root_password`, or else the password in `root_password_file`; empty without either."""
-    password: str = params.get("root_password") or ""
-    if not password and params.get("root_password_file"):
-        return root_login(params["root_password_file"])["password"]
-    return password
-
-
-def _new_root_hash(
-    params: t.Mapping[str, t.Any], password_match: str, stored: bytes | None, cluster_id: int
-) -> bytes | None:
+def _new_root_hash(passwords: _Passwords, password_match: str, stored: bytes | None, cluster_id: int) -> bytes | None:
     """Returns the hash of root's new password, or None if it needs none. Raises Refused if it cannot or may not be set.
 
-    `password_match` says which of the task's passwords has the `stored` hash of the snapshot.
+    `password_match` says which of the passwords has the `stored` hash of the snapshot.
     """
-    may_reset = bool(params.get("reset_root_password"))
-    if password_match == restore_password.UNVERIFIABLE and (may_reset or params.get("previous_root_password")):
+    if password_match == restore_password.UNVERIFIABLE and (passwords.may_reset or passwords.previous):
         raise Refused(restore_password.cannot_hash())
-    verdict = restore_password.replaces_password(password_match, may_reset)
+    verdict = restore_password.replaces_password(password_match, passwords.may_reset)
     if isinstance(verdict, Refusal):
         raise Refused(verdict)
     if not verdict:
         return None
-    hashed = new_hash(stored or b"", _root_password(params), cluster_id)
+    hashed = new_hash(stored or b"", passwords.wanted(), cluster_id)
     if not hashed:
         raise Refused(restore_password.cannot_hash())
     return hashed
@@ -176,7 +249,8 @@ def _not_a_member(name: str, initial_cluster: t.Iterable[str]) -> Refusal:
     )
 
 
-def _module_result(member: NewMember, restored: RestoreResult, password_match: str) -> Result:
+def _result(plan: _Plan, restored: RestoreResult) -> RestoredMember:
+    member = plan.member
     cluster = member.cluster
     after = f"member {member.name} of the cluster {hex_id(cluster.cluster_id)}\n"
     if not restored.changed:
@@ -186,7 +260,7 @@ def _module_result(member: NewMember, restored: RestoreResult, password_match: s
     else:
         before = "no data\n"
     warnings = list(record_warnings(member.snapshot))
-    if password_match == restore_password.UNVERIFIABLE:
+    if plan.password_match == restore_password.UNVERIFIABLE:
         warnings.append(_UNVERIFIED_PASSWORD_WARNING)
     return {
         "changed": restored.changed,
@@ -199,15 +273,16 @@ def _module_result(member: NewMember, restored: RestoreResult, password_match: s
         "snapshot_revision": member.snapshot.revision,
         "authentication": member.snapshot.authentication,
         "root_password_replaced": bool(member.root_hash),
+        "revoked_keys": plan.revoked_keys,
         "kept": list(restored.kept),
         "diff": {"before": before, "after": after},
         "warnings": warnings,
     }
 
 
-def _members_data(cluster: NewCluster) -> list[Result]:
+def _members_data(cluster: NewCluster) -> list[StoredMemberData]:
     return [_member_data(member) for member in sorted(cluster.members, key=lambda member: member.name)]
 
 
-def _member_data(member: InitialMember) -> Result:
+def _member_data(member: InitialMember) -> _MemberData:
     return {"id": hex_id(member.member_id), "name": member.name, "peer_urls": list(member.peer_urls)}

@@ -12,58 +12,58 @@ from .._core.access.users import UserGoal, user_text
 from .._core.deploy.authentication import MAX_PASSWORD_BYTES
 from .._operations.admin.users import ensure_user
 from .._operations.cluster.endpoint_pool import EndpointPool
-from .access import ACCESS_OPTIONS, plan_data
+from .access import AccessChange, plan_data
 from .connection import connection_of
-from .etcd_module import KEEP_EMPTY
-from .results import Result
+from .results import Failed
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
 
 _WHICH_PASSWORD = "The option password belongs to the connection; the password of the managed user is user_password"
 
-ARGUMENTS: dict[str, dict[str, t.Any]] = {
-    "name": {"type": "str", "required": True},
-    "user_password": {"type": "str", "no_log": True, **KEEP_EMPTY},
-    "no_password": {"type": "bool", "default": False, "no_log": False},
-    "update_password": {"type": "str", "choices": ["always", "on_create"], "default": "always", "no_log": False},
-    "no_password_changes": {"type": "bool", "default": False, "no_log": False},
-    "roles": {"type": "list", "elements": "str"},
-    **ACCESS_OPTIONS,
-}
+
+class UserResult(AccessChange):
+    """The result of etcd_user."""
+
+    name: str
+    roles: list[str]
 
 
-def option_problem(params: t.Mapping[str, t.Any]) -> str:
-    """Returns the first problem with the options that the argument specification cannot express; empty if none."""
-    password = params["user_password"]
-    if params["password"] and params["username"] is None:
-        return f"password is set without username. {_WHICH_PASSWORD}"
-    if password is None:
-        return ""
-    if params["no_password"]:
-        return "user_password and no_password: true are mutually exclusive: remove one"
-    if not password:
-        return "user_password is empty: set a password, or use no_password: true instead"
-    if len(password.encode("utf-8", "replace")) > MAX_PASSWORD_BYTES:
-        return f"user_password is longer than etcd's limit of {MAX_PASSWORD_BYTES} bytes: use a shorter one"
-    return ""
+def manage_user(
+    *,
+    connection: ConnectionOptions,
+    name: str,
+    state: str = "present",
+    user_password: str | None = None,
+    no_password: bool = False,
+    update_password: str = "always",
+    no_password_changes: bool = False,
+    roles: t.Sequence[str] | None = None,
+    append: bool = False,
+    wait_timeout: float = 120.0,
+    check_mode: bool = False,
+) -> UserResult:
+    """Creates, updates or deletes an etcd user. Raises Failed, ApplyFailed, Refused, EtcdError, InvalidEndpoint.
 
-
-def manage_user(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Creates, updates or deletes an etcd user. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
-    name = params["name"]
-    roles = None if params["roles"] is None else tuple(params["roles"])
+    user_password, roles: None keeps what the user has.
+    """
+    problem = _password_problem(connection, user_password, no_password)
+    if problem:
+        raise Failed(problem, changed=False, done=[])
     goal = UserGoal(
         name,
-        is_present=params["state"] == "present",
-        password=params["user_password"],
-        no_password=params["no_password"],
-        updates_password=params["update_password"] == "always" and not params["no_password_changes"],
-        roles=roles,
-        append=params["append"],
+        is_present=state == "present",
+        password=user_password,
+        no_password=no_password,
+        updates_password=update_password == "always" and not no_password_changes,
+        roles=None if roles is None else tuple(roles),
+        append=append,
     )
-    with EndpointPool(connection_of(params)) as pool:
+    with EndpointPool(connection_of(connection)) as pool:
         try:
-            outcome = ensure_user(pool, goal, params["wait_timeout"], check_mode)
+            outcome = ensure_user(pool, goal, wait_timeout, check_mode)
         except EtcdError as error:
-            if error.code == AUTH_FAILED and params["password"] and goal.password is None:
+            if error.code == AUTH_FAILED and connection.get("password") and goal.password is None:
                 error.next_step = f"Check username and password. {_WHICH_PASSWORD}."
             raise
     return {
@@ -71,3 +71,18 @@ def manage_user(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         "roles": list(outcome.after.roles),
         **plan_data(outcome.plan, user_text(name, outcome.before), user_text(name, outcome.after), check_mode),
     }
+
+
+def _password_problem(connection: ConnectionOptions, password: str | None, no_password: bool) -> str:
+    """Returns the first problem with the login's or the managed user's password, without quoting it; empty if none."""
+    if connection.get("password") and connection.get("username") is None:
+        return f"password is set without username. {_WHICH_PASSWORD}"
+    if password is None:
+        return ""
+    if no_password:
+        return "user_password and no_password: true are mutually exclusive: remove one"
+    if not password:
+        return "user_password is empty: set a password, or use no_password: true instead"
+    if len(password.encode("utf-8", "replace")) > MAX_PASSWORD_BYTES:
+        return f"user_password is longer than etcd's limit of {MAX_PASSWORD_BYTES} bytes: use a shorter one"
+    return ""

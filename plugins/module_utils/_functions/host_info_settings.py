@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts of etcd_host_info's result that describe etcd's current and earlier settings."""
+"""The parts of an inspection that describe etcd's current and earlier settings."""
 
 from __future__ import annotations
 
@@ -15,7 +15,9 @@ from .._operations.data.data_dir import has_wal, inspect_data_dir, wal_directory
 from .._operations.host.service import Service
 from .._operations.host.service_environment import read_environment_file
 
-Result = t.Dict[str, t.Any]
+if t.TYPE_CHECKING:
+    from .._core.records.hosts import Past
+    from .results import Result
 
 
 def settings_file_in_use(path: str, service: Service) -> str:
@@ -29,65 +31,71 @@ def settings_file_in_use(path: str, service: Service) -> str:
     return path
 
 
-def _file_settings(params: t.Mapping[str, t.Any]) -> Settings:
-    """Returns the etcd settings in the environment file `settings_file`."""
-    return process_settings((), read_variables(params["settings_file"]))
-
-
-def read_variables(environment_file: str | None) -> t.Mapping[str, str]:
+def read_variables(environment_file: str) -> t.Mapping[str, str]:
     if not environment_file:
         return {}
     return read_environment_file(environment_file)
 
 
-def current_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
-    """Returns the settings of the running etcd process, or else those with which it would start."""
-    if launch:
-        return process_settings(launch.arguments, launch.environment)
-    return _file_settings(params)
+class SettingSources(t.NamedTuple):
+    """The places from which a member has its present settings."""
+
+    # None unless the role's member is running.
+    launch: Launch | None
+    settings_file: str
+    # The discovered settings of another tool's unit, which the role is about to replace.
+    replaced_settings: t.Mapping[str, str]
+
+    def current(self) -> Settings:
+        """Returns the settings of the running etcd process, or else those with which it would start."""
+        if self.launch:
+            return process_settings(self.launch.arguments, self.launch.environment)
+        return self._in_file()
+
+    def changes(self, desired: t.Mapping[str, t.Any], release: str) -> dict[str, list[str | None]]:
+        """Returns the old and new value of each flag that `desired` changes; empty if a side is unknown."""
+        old_settings = self._replaced() or self.current()
+        if not old_settings or not desired:
+            return {}
+        return changed_settings(old_settings, settings_for(desired, release))
+
+    def configured(self, data_dir: str) -> Settings:
+        """Returns the settings in `settings_file`, or those of another tool's unit for the same data directory."""
+        in_file = self._in_file()
+        replaced = self._replaced()
+        is_same_member = replaced.get("data-dir") == os.path.normpath(data_dir)
+        if in_file and is_same_member:
+            # Another tool may have a file at the path of the role's, whose values its unit overrides or ignores.
+            return replaced
+        return in_file
+
+    def _in_file(self) -> Settings:
+        return process_settings((), read_variables(self.settings_file))
+
+    def _replaced(self) -> Settings:
+        """Returns the settings of another tool's unit; empty once the role's unit has started the process."""
+        if self.launch is not None and "QUORUM_ETCD_UNIT" in self.launch.environment:
+            return {}
+        return dict(self.replaced_settings)
 
 
-def _replaced_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
-    """Returns the discovered settings of another tool's unit; empty once the role's unit has started the process."""
-    if launch is not None and "QUORUM_ETCD_UNIT" in launch.environment:
-        return {}
-    return dict(params["replaced_settings"])
-
-
-def setting_changes(params: t.Mapping[str, t.Any], launch: Launch | None, release: str) -> Result:
-    """Returns the old and new value of each flag that the option `settings` changes; empty if a side is unknown."""
-    old_settings = _replaced_settings(params, launch) or current_settings(params, launch)
-    if not old_settings or not params["settings"]:
-        return {}
-    return changed_settings(old_settings, settings_for(params["settings"], release))
-
-
-def prior_config(params: t.Mapping[str, t.Any], launch: Launch | None) -> Result:
+def prior_config(
+    sources: SettingSources, desired_data_dir: str, member_files: t.Iterable[str], unfinished_file: str
+) -> Past:
     """Returns the files and directories which show that the host was configured as a member before."""
-    data_dir, wal_dir = _data_and_wal_dirs(_configured_settings(params, launch))
-    running_settings = settings_without_file(launch) if launch else {}
+    data_dir, wal_dir = _data_and_wal_dirs(sources.configured(desired_data_dir))
+    running_settings = settings_without_file(sources.launch) if sources.launch else {}
     process_data_dir, process_wal_dir = _data_and_wal_dirs(running_settings)
     return {
-        "files": [path for path in params["member_files"] if os.path.exists(path)],
+        "files": [path for path in member_files if os.path.exists(path)],
         "data_dir": data_dir or None,
         "process_data_dir": process_data_dir or None,
         "holds_data": bool(data_dir) and not inspect_data_dir(data_dir).is_vacant,
         "wal_dir": wal_dir or None,
         "process_wal_dir": process_wal_dir or None,
         "holds_log": bool(wal_dir) and has_wal(wal_dir),
-        "unfinished": bool(params["unfinished_file"]) and os.path.exists(params["unfinished_file"]),
+        "unfinished": bool(unfinished_file) and os.path.exists(unfinished_file),
     }
-
-
-def _configured_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
-    """Returns the settings in `settings_file`, or those of another tool's unit for the same data directory."""
-    in_file = _file_settings(params)
-    replaced = _replaced_settings(params, launch)
-    is_same_member = replaced.get("data-dir") == os.path.normpath(params["data_dir"])
-    if in_file and is_same_member:
-        # Another tool may have a file at the path of the role's, whose values its unit overrides or ignores.
-        return replaced
-    return in_file
 
 
 def _data_and_wal_dirs(settings: Settings) -> tuple[str, str]:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts of etcd_host_info's result that describe the data directory and the Raft files."""
+"""The parts of an inspection that describe the data directory and the Raft files."""
 
 from __future__ import annotations
 
@@ -13,10 +13,12 @@ from .._core.state.model import hex_id
 from .._operations.data.data_dir import inspect_data_dir, wal_directory
 from .._operations.data.database_file import read_database
 
-Result = t.Dict[str, t.Any]
+if t.TYPE_CHECKING:
+    from .._core.records.hosts import DataDirData
+    from .results import Result
 
 
-def describe_data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
+def describe_data_dir(path: str, wal_dir: str, is_running: bool) -> DataDirData:
     """Returns the state and IDs of a data directory, and for a stopped member the versions in its database."""
     directory = inspect_data_dir(path, wal_dir)
     # A running member reports its versions through the API, which is cheaper.
@@ -35,13 +37,13 @@ def describe_data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
     }
 
 
-def raft_files_data(params: t.Mapping[str, t.Any]) -> Result:
+def raft_files_data(data_dir: str, wal_dir: str) -> Result:
     """Returns what an upgrade must know from the Raft files and the database. `reason` says why a read has failed."""
     # Only an upgrade needs it.
     from .._operations.data.raft_files import examine_raft_files  # pylint: disable=import-outside-toplevel
 
-    raft_files = examine_raft_files(params["data_dir"], params["wal_dir"] or "")
-    database = read_database(params["data_dir"])
+    raft_files = examine_raft_files(data_dir, wal_dir)
+    database = read_database(data_dir)
     if database:
         stored_index = database.consistent_index or 0
         removed_ids = database.removed or ()
@@ -53,11 +55,15 @@ def raft_files_data(params: t.Mapping[str, t.Any]) -> Result:
         problem = raft_files.reason or "the database cannot be read"
     return {
         "snapshot_index": raft_files.snapshot_index,
+        # The last entries after that snapshot on which etcd 3.7 and 3.6 may panic, or 0. etcd up to 3.5 writes the
+        # first kind at every start, and 3.4 the second for every /health request.
         "last_v2_request_index": raft_files.last_v2_request_index,
         "last_v2_read_index": raft_files.last_v2_read_index,
+        # The first few keys of the v2 store, which keep etcd 3.6 from starting.
         "v2_keys": list(raft_files.v2_keys),
         "last_index": raft_files.last_index,
         "last_change_index": raft_files.last_change_index,
+        # etcd 3.4 updates it only when a key is written.
         "stored_index": stored_index,
         "removed": [hex_id(member_id) for member_id in removed_ids],
         "reason": problem,

@@ -9,21 +9,17 @@ import typing as t
 
 from .._core.member.identity import Identity, InvalidMemberIDError, parse_member_id
 from .._core.member.join import is_valid_member_name
-from .._core.member.plan import PRESENT
 from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
 from .._core.state.peer_urls import InvalidPeerURLError, normalise
 from .._operations.cluster.exceptions import Refused
 
 
-def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
-    """Returns a member's identity from `name`, `peer_urls` and `member_id`.
-
-    Raises Refused if all are empty or one is invalid.
-    """
-    name = (params["name"] or "").strip()
-    peer_urls = peer_urls_of(params["peer_urls"])
-    if not name and not peer_urls and not params["member_id"]:
+def identity_of(name: str, peer_urls: t.Sequence[str] | None, member_id: str | None) -> Identity:
+    """Returns a member's identity. Raises Refused if all of its parts are empty or one is invalid."""
+    name = name.strip()
+    urls = peer_urls_of(peer_urls)
+    if not name and not urls and not member_id:
         raise Refused(
             Refusal(
                 codes.AMBIGUOUS_IDENTITY,
@@ -32,8 +28,12 @@ def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
                 "starts, and no ID in check mode.",
             )
         )
-    identity = Identity(name, peer_urls, member_ids_of(params["member_id"]))
-    if params["state"] == PRESENT and not is_valid_member_name(name):
+    return Identity(name, urls, member_ids_of(member_id))
+
+
+def require_valid_name(name: str) -> None:
+    """Raises Refused if a new member could not start with this name."""
+    if not is_valid_member_name(name):
         raise Refused(
             Refusal(
                 codes.AMBIGUOUS_IDENTITY,
@@ -41,7 +41,6 @@ def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
                 "Choose a name without commas, equals signs and spaces.",
             )
         )
-    return identity
 
 
 def peer_urls_of(urls: t.Sequence[str] | None) -> tuple[str, ...]:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The options and return values that the maintenance modules share."""
+"""The arguments and return values that etcd_alarm and etcd_defrag share."""
 
 from __future__ import annotations
 
@@ -11,53 +11,60 @@ import typing as t
 from .._core.health.space import Room, Space
 from .._core.member.plan import Verdict
 from .._core.output.report import cluster_data, step_data
+from .._core.records.cluster import ClusterData, Defragmented, Maintained
 from .._core.state.model import Cluster
 from .._core.state.steps import Step
 from .._operations.admin.maintenance import Outcome
 from .._operations.data.key_usage import usage_reader
-from .._operations.lease.lease_file import DIRECTORY
 from .._operations.lease.lease_renewal import LeaseRenewal
-from .results import Result, freed_data, waits_data
+from .waits import freed_data, waits_data
+
+if t.TYPE_CHECKING:
+    from .._core.refusals.advice import Text
+    from .results import Result
 
 Planner = t.Callable[[Cluster, t.Sequence[Step]], Verdict]
 
-LEASE: dict[str, dict[str, t.Any]] = {
-    "lease": {
-        "type": "dict",
-        "options": {
-            "name": {"type": "str", "required": True},
-            "run_id": {"type": "str", "required": True},
-            "directory": {"type": "path", "default": DIRECTORY},
-        },
-    }
-}
-DISKS: dict[str, dict[str, t.Any]] = {
-    "disks": {
-        "type": "list",
-        "elements": "dict",
-        "options": {
-            "name": {"type": "str", "required": True},
-            "path": {"type": "str", "required": True},
-            "free": {"type": "int", "required": True},
-        },
-    }
-}
+
+class LeaseOption(t.TypedDict):
+    """The lease that a playbook run holds on this host."""
+
+    name: str
+    run_id: str
+    directory: str
 
 
-def with_space_check(params: t.Mapping[str, t.Any], plan: Planner) -> Planner:
+class DiskOption(t.TypedDict):
+    """The free bytes on a file system of the member `name`."""
+
+    name: str
+    path: str
+    free: int
+
+
+class MaintenanceOutcome(Maintained, ClusterData):
+    """The cluster after its maintenance, and the steps planned and done."""
+
+    waits: list[Result]
+    warnings: list[Text]
+
+
+def with_space_check(
+    plan: Planner, disks: t.Sequence[DiskOption] | None, accept: t.Sequence[str], data_dir: str = ""
+) -> Planner:
     """Returns a planner that also checks whether the members have enough space for the planned steps."""
-    disks = None if params.get("disks") is None else [Room(**disk) for disk in params["disks"]]
-    space = Space(disks, usage_reader(params.get("data_dir")), params["accept"])
+    rooms = None if disks is None else [Room(**disk) for disk in disks]
+    space = Space(rooms, usage_reader(data_dir), accept)
     return lambda cluster, done: space.check_plan(plan(cluster, done), cluster, done)
 
 
 @contextlib.contextmanager
-def under_lease(params: t.Mapping[str, t.Any], check_mode: bool, plan: Planner) -> t.Iterator[Planner]:
-    """Keeps renewing the run lease in the option `lease`, and yields a planner that raises Refused once it is lost."""
-    if check_mode or not params["lease"]:
+def under_lease(lease: LeaseOption | None, check_mode: bool, plan: Planner) -> t.Iterator[Planner]:
+    """Keeps renewing the run's lease, if any, and yields a planner that raises Refused once it is lost."""
+    if check_mode or not lease:
         yield plan
         return
-    with LeaseRenewal(**params["lease"]) as renewal:
+    with LeaseRenewal(**lease) as renewal:
 
         def plan_while_held(cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
             renewal.require()
@@ -66,7 +73,7 @@ def under_lease(params: t.Mapping[str, t.Any], check_mode: bool, plan: Planner) 
         yield plan_while_held
 
 
-def maintenance_data(outcome: Outcome, check_mode: bool) -> Result:
+def maintenance_data(outcome: Outcome, check_mode: bool) -> MaintenanceOutcome:
     """Returns the result fields that etcd_alarm and etcd_defrag share."""
     changes = outcome.plan.steps if check_mode else outcome.done
     return {
@@ -74,7 +81,7 @@ def maintenance_data(outcome: Outcome, check_mode: bool) -> Result:
         **cluster_data(outcome.after),
         "plan": [step_data(step) for step in outcome.plan.steps],
         "done": [step_data(step) for step in outcome.done],
-        "defragmented": freed_data(outcome.freed),
+        "defragmented": t.cast("list[Defragmented]", freed_data(outcome.freed)),
         "waits": waits_data(outcome.waits),
         "warnings": list(outcome.warnings),
     }

@@ -1,117 +1,87 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_backups: lists, describes, copies and adds to the backups on a host."""
+"""Lists, describes and adds to the backups on a host."""
 
 from __future__ import annotations
 
 import contextlib
 import os
 import typing as t
-from pathlib import Path
-
-from ansible.module_utils.basic import AnsibleModule
 
 from .._core.backup.names import BackupName
 from .._core.backup.offsite import unusable
 from .._core.backup.snapshots import Snapshot
+from .._core.records.snapshots import Listing
 from .._operations.backup import catalog
 from .._operations.backup.age import check_recipients
 from .._operations.backup.backups import staging_file, store_snapshot
 from .._operations.backup.offsite_check import offsite_problem
 from .._operations.backup.snapshot_input import is_plain
 from .._operations.backup.snapshot_records import SUFFIX, parse_members, record_warnings
-from .._operations.backup.staging import copy_privately, discard, give_to_owner, remove_abandoned
-from .._operations.backup.verification import path_error, read_snapshot
+from .._operations.backup.staging import copy_privately, give_to_owner
+from .._operations.backup.verification import read_snapshot
 from .._operations.cluster.exceptions import Refused
 from .._operations.host.atomic import flush
 from .._operations.restore.contents import describe_snapshot
-from .results import Result, run_module
+from .results import Outcome, Result
+from .transfers import refusing_os_errors
 
-Params = t.Mapping[str, t.Any]
-
-
-def main() -> None:
-    module = AnsibleModule(
-        argument_spec={
-            "state": {"type": "str", "required": True, "choices": list(_OPERATION_BY_STATE)},
-            "directory": {"type": "path"},
-            "path": {"type": "path"},
-            "is_temporary": {"type": "bool", "default": False},
-            "target": {"type": "path"},
-            "count_keys": {"type": "bool", "default": False},
-            "record": {"type": "dict"},
-            "recipients": {"type": "list", "elements": "str"},
-            "offsite": {"type": "dict"},
-            "host": {"type": "str"},
-            "dest": {"type": "path"},
-            "staging": {"type": "path"},
-        },
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: _run_operation(module.params, module.check_mode))
+if t.TYPE_CHECKING:
+    from .._operations.restore.contents import Contents
 
 
-def _run_operation(params: Params, check_mode: bool) -> Result:
-    try:
-        return {"changed": False, **_OPERATION_BY_STATE[params["state"]](params, check_mode)}
-    except OSError as error:
-        raise path_error(params["path"], error) from error
+class ListedBackups(Outcome, Listing):
+    """The backups are those that have a record, the newest first."""
 
 
-def _list_backups(params: Params, _check_mode: bool) -> Result:
-    return dict(catalog.build_listing(params["directory"] or "", params["path"] or "", params["count_keys"]))
+class _WithContents(Outcome, total=False):
+    # Present with a snapshot.
+    contents: Contents
 
 
-def _describe_snapshot(params: Params, _check_mode: bool) -> Result:
-    """Verifies and describes the snapshot at `path`. `snapshot` is None unless the file is usable as it is."""
-    path = params["path"]
-    if not is_plain(path):
-        # The controller must decrypt or unpack the file.
-        return {"snapshot": None}
-    snapshot = read_snapshot(path, counts_keys=True)
-    return {**describe_snapshot(snapshot), "warnings": record_warnings(snapshot)}
+class DescribedSnapshot(_WithContents):
+    # None for a file that the controller must first decrypt or unpack.
+    snapshot: Result | None
 
 
-def _copy_to_target(params: Params, check_mode: bool) -> Result:
-    """Copies the file at `path` to `target`. The restore verifies the copy."""
-    source = params["path"]
-    target = params["target"]
-    if os.path.realpath(source) == os.path.realpath(target):
-        return {}
-    if not check_mode:
-        Path(target).unlink(missing_ok=True)
-        copy_privately(source, target, may_link=params["is_temporary"])
-        os.chown(target, os.geteuid(), os.getegid())
-    return {"changed": True, "diff": {"before": "", "after": f"{target}\n"}}
+class Offsite(t.TypedDict):
+    """The program and then the configuration files of the off-site command, and the account that runs it."""
+
+    files: list[str]
+    user: str
+    group: str
+    config_dir: str
 
 
-def _discard_temporary_file(params: Params, _check_mode: bool) -> Result:
-    """Deletes the temporary file at `path`, even in check mode, which creates such files too."""
-    discard(params["path"])
-    return {}
+def list_backups(*, directory: str = "", path: str = "", count_keys: bool = False) -> ListedBackups:
+    """Describes the backups in `directory`, and the file at `path`. Counting keys reads the newest backups."""
+    return {**catalog.build_listing(directory, path, count_keys)}
 
 
-def _stage_for_fetch(params: Params, _check_mode: bool) -> Result:
-    """Copies the file at `path` to `staging`, from where the action plugin fetches it."""
-    staging = params["staging"]
-    remove_abandoned(staging)
-    copy_privately(params["path"], staging, may_link=params["is_temporary"])
-    give_to_owner(staging, os.path.dirname(staging))
-    return {"staged_size": os.path.getsize(staging)}
+def describe(*, path: str) -> DescribedSnapshot:
+    """Verifies and describes a snapshot. Raises Refused."""
+    with refusing_os_errors(path):
+        if not is_plain(path):
+            return {"snapshot": None}
+        snapshot = read_snapshot(path, counts_keys=True)
+        return t.cast(DescribedSnapshot, {**describe_snapshot(snapshot), "warnings": record_warnings(snapshot)})
 
 
-def _store_replay(params: Params, check_mode: bool) -> Result:
-    """Adds the snapshot from a WAL replay to the backup directory, unless a backup there has its checksum."""
-    source = params["path"]
-    directory = params["directory"]
-    record = dict(params["record"])
-    if any(backup.record.sha256 == record["sha256"] for backup in catalog.all_backups(directory)):
-        return {}
-    result = {"changed": True, "diff": {"before": "", "after": f"the replayed snapshot in {directory}\n"}}
-    if check_mode:
-        return result
+def store_replay(*, path: str, directory: str, record: t.Mapping[str, t.Any], check_mode: bool = False) -> Outcome:
+    """Copies the snapshot from a WAL replay to the backup directory, unless a backup there has its checksum.
 
+    `record` has fields of the snapshot's description, and its ReplayOrigin as `replay`. Raises Refused.
+    """
+    with refusing_os_errors(path):
+        if any(backup.record.sha256 == record["sha256"] for backup in catalog.all_backups(directory)):
+            return {}
+        if not check_mode:
+            _store(path, directory, dict(record))
+    return {"changed": True, "diff": {"before": "", "after": f"the replayed snapshot in {directory}\n"}}
+
+
+def _store(source: str, directory: str, record: Result) -> None:
     # The timer must be able to read the files, so they get the owner of the directory, or else that of the data.
     owner_reference = directory if os.path.isdir(directory) else os.path.dirname(source)
     replay = record.pop("replay")
@@ -120,33 +90,25 @@ def _store_replay(params: Params, check_mode: bool) -> Result:
     with contextlib.suppress(FileExistsError):
         os.makedirs(os.path.dirname(directory.rstrip("/")), 0o755)
     with staging_file(directory, record["size"]) as staging:
-        copy_privately(source, staging, may_link=params["is_temporary"])
+        copy_privately(source, staging)
         name = BackupName(record["taken_at"].replace(":", "-"))
         stored = store_snapshot(Snapshot(staging, **record), directory, extension, name, replay=replay)
     record_path = stored.path + SUFFIX
     for path in (directory, stored.path, record_path):
         give_to_owner(path, owner_reference)
     flush(stored.path, record_path)
-    return result
 
 
-def _check_upload(params: Params, _check_mode: bool) -> Result:
-    """Raises Refused unless `age` can encrypt for any `recipients`, and the host has any files in `offsite`."""
-    if params["recipients"]:
-        check_recipients(params["recipients"], params["host"])
-    offsite = params["offsite"]
-    problem = offsite and offsite_problem(**offsite)
-    if problem:
-        raise Refused(unusable(params["host"], problem, offsite["user"], offsite["group"]))
+def check_upload(*, host: str, recipients: t.Sequence[str] = (), offsite: Offsite | None = None) -> Outcome:
+    """Raises Refused unless `age` can encrypt for any `recipients`, and the files in any `offsite` are usable.
+
+    `host` is the inventory name of this host, for the refusals.
+    """
+    if recipients:
+        check_recipients(recipients, host)
+    if offsite:
+        with refusing_os_errors(offsite["files"][0]):
+            problem = offsite_problem(**offsite)
+        if problem:
+            raise Refused(unusable(host, problem, offsite["user"], offsite["group"]))
     return {}
-
-
-_OPERATION_BY_STATE = {
-    "listed": _list_backups,
-    "described": _describe_snapshot,
-    "fetched": _stage_for_fetch,
-    "placed": _copy_to_target,
-    "stored": _store_replay,
-    "discarded": _discard_temporary_file,
-    "checked": _check_upload,
-}

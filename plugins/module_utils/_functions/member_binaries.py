@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_binaries: verifies a release archive, and stages or installs its binaries."""
+"""Verifies a release archive, and stages or installs its binaries."""
 
 from __future__ import annotations
 
@@ -9,62 +9,60 @@ import os
 import shutil
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
 from .._core.state.versions import is_same_release
+from .._operations.host import release_archive
 from .._operations.host.atomic import remove_tree
 from .._operations.host.host_files import Access, Directory, HostFileProblem, Rename, ensure_files
-from .._operations.host.programs import Runner, binary_version, run_in_task
-from .._operations.host.release_archive import checksum_of, unpack
+from .._operations.host.programs import binary_version, run_in_task
 from .._operations.host.selinux import restore_contexts
-from . import etcd_host_files
-from .etcd_module import validate_options
-
-Result = t.Dict[str, t.Any]
-
-OPTIONS: dict[str, t.Any] = {
-    "archive": {"type": "str", "required": True},
-    "checksum": {"type": "str", "required": True},
-    "staging_dir": {"type": "path", "required": True},
-    "dest": {"type": "path"},
-    "version": {"type": "str"},
-    "host_files": {"type": "dict"},
-}
+from .host_files import Requested, ensure
+from .results import Failed, Outcome
 
 
-def main() -> None:
-    provide_binaries(AnsibleModule(argument_spec=OPTIONS, supports_check_mode=True))
+class Unpacked(Outcome):
+    # The names of the binaries, and the version of etcd. Empty in check mode.
+    binaries: list[str]
+    version: str
 
 
-def provide_binaries(module: AnsibleModule) -> None:
-    """Verifies the archive, creates the `host_files`, stages or installs the binaries, and exits the module."""
-    if module.check_mode:
-        module.exit_json(changed=True)
+def unpack(
+    archive: str,
+    checksum: str,
+    staging_dir: str,
+    dest: str = "",
+    version: str = "",
+    host_files: Requested | None = None,
+    check_mode: bool = False,
+) -> Unpacked:
+    """Verifies an archive on this host, creates the `host_files`, and unpacks the binaries in `staging_dir`/unpacked.
+
+    With `dest`, which must be on the same file system, moves them there and deletes `staging_dir`. A failure leaves no
+    unpacked file. Check mode does not read the archive.
+    """
+    if check_mode:
+        return {"changed": True, "binaries": [], "version": ""}
     try:
-        params = module.params
-        _verify_checksum(params["archive"], params["checksum"])
-        file_options = validate_options(module, etcd_host_files.ALL_OPTIONS, params["host_files"] or {})
-        files_result = etcd_host_files.ensure_account_and_files(file_options, run_in_task, check=False)
-        module.exit_json(**_stage_and_install(params, run_in_task), diff=files_result["diff"])
+        _verify_checksum(archive, checksum)
+        diff = ensure(**(host_files or {}))["diff"]
+        return {**_stage_and_install(archive, staging_dir, dest, version), "diff": diff}
     except HostFileProblem as problem:
-        module.fail_json(msg=f"{problem}.")
+        raise Failed(f"{problem}.") from problem
     except OSError as error:
-        module.fail_json(msg=f"{error.filename or module.params['staging_dir']}: {error.strerror}.")
+        raise Failed(f"{error.filename or staging_dir}: {error.strerror}.") from error
 
 
-def _stage_and_install(params: t.Mapping[str, t.Any], run: Runner) -> Result:
-    """Unpacks `archive`, a file on this host, and installs its binaries if `dest` is set.
+def _stage_and_install(archive: str, staging_dir: str, dest: str, version: str) -> Unpacked:
+    """Unpacks the archive, and installs its binaries if `dest` is set.
 
     Raises HostFileProblem or OSError, after it has deleted the staging directory.
     """
-    staging = params["staging_dir"]
     try:
-        result = _stage_binaries(params, run)
-        if params["dest"]:
-            _install_binaries(result["binaries"], f"{staging}/unpacked", params["dest"])
-            remove_tree(staging)
+        result = _stage_binaries(archive, staging_dir, version)
+        if dest:
+            _install_binaries(result["binaries"], f"{staging_dir}/unpacked", dest)
+            remove_tree(staging_dir)
     except (HostFileProblem, OSError):
-        shutil.rmtree(staging, ignore_errors=True)
+        shutil.rmtree(staging_dir, ignore_errors=True)
         raise
     return result
 
@@ -72,10 +70,10 @@ def _stage_and_install(params: t.Mapping[str, t.Any], run: Runner) -> Result:
 def _verify_checksum(archive: str, checksum: str) -> None:
     """Raises HostFileProblem unless the archive has the checksum, which is given as `algorithm:digest`."""
     if "://" in checksum:
-        # The action plugin has get_url verify a checksum that is a URL.
+        # The step has get_url verify a checksum that is a URL.
         return
     algorithm = checksum.partition(":")[0]
-    actual = checksum_of(archive, algorithm)
+    actual = release_archive.checksum_of(archive, algorithm)
     if actual.lower() != checksum.lower():
         raise HostFileProblem(
             f"The archive has the checksum {actual}, but {checksum} was expected",
@@ -83,17 +81,16 @@ def _verify_checksum(archive: str, checksum: str) -> None:
         )
 
 
-def _stage_binaries(params: t.Mapping[str, t.Any], run: Runner) -> Result:
+def _stage_binaries(archive: str, staging_dir: str, requested_version: str) -> Unpacked:
     """Unpacks the archive in `staging_dir`. Raises HostFileProblem unless its etcd runs and has the right version."""
-    unpacked = f"{params['staging_dir']}/unpacked"
-    requested_version = params["version"]
+    unpacked = f"{staging_dir}/unpacked"
     access = Access(str(os.geteuid()), str(os.getegid()), 0o700)
-    ensure_files([Directory(params["staging_dir"], access, is_exclusive=True), Directory(unpacked, access)], ())
-    names = unpack(run, params["archive"], unpacked)
-    version = binary_version(run, f"{unpacked}/etcd")
+    ensure_files([Directory(staging_dir, access, is_exclusive=True), Directory(unpacked, access)], ())
+    names = release_archive.unpack(run_in_task, archive, unpacked)
+    version = binary_version(run_in_task, f"{unpacked}/etcd")
     if not version:
         raise HostFileProblem(
-            f"The archive's etcd does not run in {params['staging_dir']}",
+            f"The archive's etcd does not run in {staging_dir}",
             f"Set etcd_cluster_archive to one for {os.uname().machine}, and use a file system without noexec",
         )
     if requested_version and not is_same_release(version, requested_version):

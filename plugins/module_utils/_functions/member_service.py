@@ -1,10 +1,15 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_service: controls a member's systemd unit or static pod."""
+"""Controls the systemd unit or static pod of a member or a Kubernetes API server, without querying the cluster.
+
+A `manifest` selects a static pod instead of the unit `service`. `data_dir` identifies the pod's etcd process; without
+it, the pod is an API server. Member and cluster IDs are hexadecimal.
+"""
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from .._client.errors import RESTART_FAILED, EtcdError
@@ -12,129 +17,113 @@ from .._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.rejoin import Rejoin
 from .._operations.host.atomic import flush, replace_file
-from .._operations.host.programs import Runner, run_in_task
+from .._operations.host.programs import run_in_task
 from .._operations.host.restart_loop import settled
-from .._operations.host.service import find_service
+from .._operations.host.service import Service, find_service
 from .._operations.restore.paths import resolve_layout
 from .._operations.restore.swap import require_stopped, staged_database, swap
-from .._operations.service.dependents import record_dependents, start_dependents, stopped_dependents
+from .._operations.service import dependents
 from .._operations.service.supervisor import supervisor_of
 from .._operations.service.unit_control import change_links, systemctl
-from .etcd_module import EtcdModule
-from .results import Result, run_module
+from .results import Outcome
 
-_DEPENDENTS_RECORDED = "dependents_recorded"
-_DEPENDENTS_STARTED = "dependents_started"
-_ENABLED = "enabled"
-_FENCED = "fenced"
-_JOINED = "joined"
-_RESTORED = "restored"
-STATES = [
-    "started",
-    "stopped",
-    _ENABLED,
-    "disabled",
-    _DEPENDENTS_RECORDED,
-    _DEPENDENTS_STARTED,
-    _FENCED,
-    _JOINED,
-    _RESTORED,
-]
-REQUIRED_IF = [
-    ("state", _FENCED, ["data_dir"]),
-    *(("state", state, ["data_dir", "member_id", "cluster_id"]) for state in (_JOINED, _RESTORED)),
-]
+if t.TYPE_CHECKING:
+    from .._core.records.desired import FileData
 
 
-def main() -> None:
-    module = EtcdModule(
-        argument_spec={
-            "state": {"type": "str", "required": True, "choices": STATES},
-            "service": {"type": "str", "default": "etcd"},
-            "manifest": {"type": "path"},
-            "data_dir": {"type": "path"},
-            "wal_dir": {"type": "path"},
-            "user": {"type": "str", "default": "root"},
-            "member_id": {"type": "str", "context": {"form": "hex_id"}},
-            "cluster_id": {"type": "str", "context": {"form": "hex_id"}},
-            "kill": {"type": "bool", "default": False},
-            "marker": {"type": "dict"},
-            "wait_timeout": {"type": "float", "default": 120.0},
-        },
-        required_if=REQUIRED_IF,
-        supports_check_mode=True,
-    )
-    run_module(module, lambda: control_service(module.params, run_in_task, module.check_mode))
+class ActivationResult(Outcome):
+    # The new paths of the old data.
+    kept: list[str]
 
 
-def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    """Takes the member's systemd unit or static pod to the requested `state`. Raises EtcdError, Refused."""
-    state = params["state"]
-    if state in (_DEPENDENTS_RECORDED, _DEPENDENTS_STARTED):
-        return _control_dependents(params, run, check_mode)
-    if state == _FENCED:
-        return _fence(params, check_mode)
-    if state == _JOINED:
-        return _join(params, run, check_mode)
-    if state == _ENABLED:
-        return _enable_unit(params, run, check_mode)
-    if state == _RESTORED:
-        return _activate_restored_data(params, check_mode)
-    return _start_or_stop(params, state, run, check_mode)
+def start(
+    *, service: str = "etcd", manifest: str = "", data_dir: str = "", wait_timeout: float = 120.0, check_mode: bool = False
+) -> Outcome:
+    """Starts the unit or static pod. Raises EtcdError.
+
+    It does not wait until a member is ready, because that depends on the other members.
+    """
+    name = manifest or service
+    supervisor = supervisor_of(run_in_task, service, manifest, data_dir)
+    found = settled(supervisor.find)
+    changed = not found.pid or (bool(manifest) and not found.is_enabled)
+    if changed and not check_mode:
+        with _controlling(name):
+            supervisor.start(wait_timeout)
+    return _transition(name, found, "started", changed)
 
 
-def _start_or_stop(params: t.Mapping[str, t.Any], state: str, run: Runner, check_mode: bool) -> Result:
-    """Takes the unit or static pod to `state`: started, stopped or disabled. Stopping a pod also disables it."""
-    name = params["manifest"] or params["service"]
-    is_pod = bool(params["manifest"])
-    supervisor = supervisor_of(run, params["service"], params["manifest"], params["data_dir"])
-    service = settled(supervisor.find) if state == "started" else supervisor.find()
+def stop(
+    *,
+    service: str = "etcd",
+    manifest: str = "",
+    data_dir: str = "",
+    kill: bool = False,
+    disable: bool = False,
+    wait_timeout: float = 120.0,
+    check_mode: bool = False,
+) -> Outcome:
+    """Stops the unit or static pod, if it exists, and waits until no process uses `data_dir`. Raises EtcdError.
+
+    `kill` does not wait for etcd's open requests and a leadership transfer. `disable` also keeps a unit from starting
+    at boot; a stopped pod never does. The active units that systemd stops with the unit are recorded.
+    """
+    name = manifest or service
+    supervisor = supervisor_of(run_in_task, service, manifest, data_dir)
+    found = supervisor.find()
+    must_disable = found.is_enabled and (disable or bool(manifest))
+    changed = found.is_known and (_is_active(found) or must_disable)
+    if changed and not check_mode:
+        with _controlling(name):
+            supervisor.stop(wait_timeout, must_disable, kill=kill)
+    return _transition(name, found, "disabled" if disable else "stopped", changed)
+
+
+def _is_active(found: Service) -> bool:
     # A unit between two attempts has no process, and neither has a pod.
-    is_active = service.state not in ("inactive", "failed")
-    must_disable = service.is_enabled and (state == "disabled" or is_pod)
-    if state == "started":
-        changed = not service.pid or (is_pod and not service.is_enabled)
-    else:
-        changed = service.is_known and (is_active or must_disable)
+    return found.state not in ("inactive", "failed")
 
+
+def _transition(name: str, found: Service, state: str, changed: bool) -> Outcome:
+    """Returns the result for a unit or pod that has been taken to `state`."""
+    before = state
+    if changed:
+        before = "started" if _is_active(found) else "stopped"
+    return {"changed": changed, "diff": {"before": f"{name}: {before}\n", "after": f"{name}: {state}\n"}}
+
+
+@contextlib.contextmanager
+def _controlling(name: str) -> t.Iterator[None]:
+    """Converts a file error to an EtcdError about the unit or manifest `name`."""
     try:
-        if changed and not check_mode:
-            if state == "started":
-                supervisor.start(params["wait_timeout"])
-            else:
-                supervisor.stop(params["wait_timeout"], must_disable, kill=bool(params.get("kill")))
+        yield
     except OSError as error:
         message = f"cannot control {name}: {error.strerror}"
         raise EtcdError(RESTART_FAILED, message, next_step="Check the path, and run the task with become.") from error
 
-    before = state
-    if changed:
-        before = "started" if is_active else "stopped"
-    return {"changed": changed, "diff": {"before": f"{name}: {before}\n", "after": f"{name}: {state}\n"}}
 
-
-def _enable_unit(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    """Makes the unit start at boot, and reloads systemd if needed. Raises EtcdError for a static pod."""
-    if params["manifest"]:
-        raise EtcdError(RESTART_FAILED, "a static pod cannot be enabled", next_step="Use state=started.")
-    name = params["service"]
-    service = find_service(run, name)
+def enable(*, service: str = "etcd", check_mode: bool = False) -> Outcome:
+    """Makes the unit start at boot, and reloads systemd if needed. It starts nothing. Raises EtcdError."""
+    found = find_service(run_in_task, service)
     # systemd does not report that a reload is needed if the unit file was missing at the last load.
-    needs_reload = service.needs_reload or not service.is_known
+    needs_reload = found.needs_reload or not found.is_known
     if needs_reload and not check_mode:
-        systemctl(run, "daemon-reload")
-    if not service.is_enabled and not check_mode:
-        change_links(run, "enable", name)
-    before = _ENABLED if service.is_enabled else "disabled"
+        systemctl(run_in_task, "daemon-reload")
+    if not found.is_enabled and not check_mode:
+        change_links(run_in_task, "enable", service)
+    before = "enabled" if found.is_enabled else "disabled"
     if needs_reload:
         before += ", needs daemon-reload"
-    diff = {"before": f"{name}: {before}\n", "after": f"{name}: {_ENABLED}\n"}
-    return {"changed": needs_reload or not service.is_enabled, "diff": diff}
+    diff = {"before": f"{service}: {before}\n", "after": f"{service}: enabled\n"}
+    return {"changed": needs_reload or not found.is_enabled, "diff": diff}
 
 
-def _fence(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Keeps an etcd that has no WAL from starting, so that it cannot bootstrap a cluster."""
-    data = Rejoin(params["data_dir"], params["wal_dir"] or "", params["user"])
+def fence(*, data_dir: str, wal_dir: str = "", user: str = "root", check_mode: bool = False) -> Outcome:
+    """Keeps an etcd that has no WAL from starting, so that it cannot bootstrap a cluster. It stops nothing.
+
+    `user` owns new files, unless `data_dir` exists and belongs to another user than root. Raises Refused.
+    """
+    data = Rejoin(data_dir, wal_dir, user)
     try:
         needs_fence = data.can_bootstrap
         if not check_mode:
@@ -145,39 +134,62 @@ def _fence(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
                 flush(data.wal)
     except OSError as error:
         raise _path_refusal(error, data.data_dir) from error
-    after = f"{data.data_dir}: {_FENCED}\n" if needs_fence else ""
+    after = f"{data.data_dir}: fenced\n" if needs_fence else ""
     return {"changed": needs_fence, "diff": {"before": "", "after": after}}
 
 
-def _join(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    """Starts etcd as the member `member_id`. If the data is not that member's, first stops etcd and wipes the data."""
-    data = Rejoin(params["data_dir"], params["wal_dir"] or "", params["user"])
-    member_id = int(params["member_id"], 16)
-    cluster_id = int(params["cluster_id"], 16)
+def join(
+    *,
+    data_dir: str,
+    member_id: str,
+    cluster_id: str,
+    service: str = "etcd",
+    manifest: str = "",
+    wal_dir: str = "",
+    user: str = "root",
+    wait_timeout: float = 120.0,
+    check_mode: bool = False,
+) -> Outcome:
+    """Starts etcd as the member `member_id`, whatever its initial cluster settings are. Raises EtcdError, Refused.
+
+    If the data is not that member's, first stops etcd and deletes the data. The member must be registered, and must
+    never have started.
+    """
+    data = Rejoin(data_dir, wal_dir, user)
+    identity = int(member_id, 16), int(cluster_id, 16)
     try:
-        replaces_data = not data.belongs_to(member_id, cluster_id)
+        replaces_data = not data.belongs_to(*identity)
         if not check_mode:
             if replaces_data:
-                _start_or_stop(params, "stopped", run, check_mode)
-                data.join(member_id, cluster_id)
+                stop(service=service, manifest=manifest, data_dir=data_dir, wait_timeout=wait_timeout)
+                data.join(*identity)
             else:
                 # A run may have been killed right after its last rename.
                 flush(data.wal)
     except OSError as error:
         raise _path_refusal(error, data.data_dir) from error
-    start_result = _start_or_stop(params, "started", run, check_mode)
-    after = f"{data.data_dir}: {_JOINED}\n" if replaces_data else ""
-    return {"changed": replaces_data or start_result["changed"], "diff": {"before": "", "after": after}}
+    started = start(
+        service=service, manifest=manifest, data_dir=data_dir, wait_timeout=wait_timeout, check_mode=check_mode
+    )
+    after = f"{data.data_dir}: joined\n" if replaces_data else ""
+    return {"changed": replaces_data or started["changed"], "diff": {"before": "", "after": after}}
 
 
-def _activate_restored_data(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Moves the staged data of a restore into place, unless it is there already. `kept` lists the renamed old data.
+def activate_restored(
+    *,
+    data_dir: str,
+    member_id: str,
+    cluster_id: str,
+    wal_dir: str = "",
+    marker: FileData | None = None,
+    check_mode: bool = False,
+) -> ActivationResult:
+    """Writes the file `marker`, and moves the staged data of a restore into place, unless it is there already.
 
     Raises Refused if the staged data is missing, etcd is running, or a path is unusable.
     """
-    layout = resolve_layout(params["data_dir"], params["wal_dir"] or "")
-    marker = params["marker"]
-    identity = int(params["member_id"], 16), int(params["cluster_id"], 16)
+    layout = resolve_layout(data_dir, wal_dir)
+    identity = int(member_id, 16), int(cluster_id, 16)
     try:
         if Rejoin(layout.data_dir, layout.wal_dir).belongs_to(*identity):
             if not check_mode:
@@ -185,7 +197,7 @@ def _activate_restored_data(params: t.Mapping[str, t.Any], check_mode: bool) -> 
                 flush(*layout.replaced)
             return {"changed": False, "kept": []}
         if not staged_database(layout, identity):
-            message = f"the staged data of cluster {params['cluster_id']} is missing in {layout.data_dir}"
+            message = f"the staged data of cluster {cluster_id} is missing in {layout.data_dir}"
             raise Refused(Refusal(PATH_UNUSABLE, message, "Run this again to stage it."))
         if not check_mode:
             require_stopped(layout)
@@ -194,7 +206,7 @@ def _activate_restored_data(params: t.Mapping[str, t.Any], check_mode: bool) -> 
         kept = swap(layout, check_mode)
     except OSError as error:
         raise _path_refusal(error, layout.data_dir) from error
-    diff = {"before": "", "after": f"{layout.data_dir}: cluster {params['cluster_id']}\n"}
+    diff = {"before": "", "after": f"{layout.data_dir}: cluster {cluster_id}\n"}
     return {"changed": True, "kept": list(kept), "diff": diff}
 
 
@@ -203,12 +215,17 @@ def _path_refusal(error: OSError, data_dir: str) -> Refused:
     return Refused(Refusal(PATH_UNUSABLE, message, "Repair the disk or the path, then run this again."))
 
 
-def _control_dependents(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    """Records the active units that systemd stops together with etcd, or starts the recorded units again."""
-    service = params["service"]
-    if params["state"] == _DEPENDENTS_RECORDED:
-        return {"changed": not check_mode and bool(record_dependents(run, service))}
-    units = stopped_dependents(run, service) if check_mode else start_dependents(run, service, params["wait_timeout"])
+def record_dependents(*, service: str = "etcd", check_mode: bool = False) -> Outcome:
+    """Records the active units that systemd stops together with etcd, for example before a reboot."""
+    return {"changed": not check_mode and bool(dependents.record_dependents(run_in_task, service))}
+
+
+def start_dependents(*, service: str = "etcd", wait_timeout: float = 120.0, check_mode: bool = False) -> Outcome:
+    """Starts the recorded units again, if the unit `service` is active. Raises EtcdError."""
+    if check_mode:
+        units = dependents.stopped_dependents(run_in_task, service)
+    else:
+        units = dependents.start_dependents(run_in_task, service, wait_timeout)
     before = "".join(f"{unit}: stopped\n" for unit in units)
     after = "".join(f"{unit}: started\n" for unit in units)
     return {"changed": bool(units), "diff": {"before": before, "after": after}}

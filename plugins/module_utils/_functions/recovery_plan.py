@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd_recovery_plan: plans the recovery from quorum loss, based on the data that remains on the hosts."""
+"""Plans the recovery from quorum loss, based on the data that remains on the hosts."""
 
 from __future__ import annotations
 
@@ -11,44 +11,61 @@ from dataclasses import replace
 from .._core.backup.later_writes import KnownState
 from .._core.backup.recovery import NOTHING, Consent
 from .._core.backup.survivors import SurvivingData
+from .._core.records.snapshots import RecoveryData
 from .._core.state.data_directory import DataDirectory, Replay
 from .._core.state.model import Member
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.restore.recovery import observe_and_plan_recovery
 from .connection import connection_of
-from .results import Result
+from .results import Outcome
+
+if t.TYPE_CHECKING:
+    from .._core.records.connection import ConnectionOptions
+    from .._core.records.planning import RecoveryHost
 
 _NUMERIC_FIELDS = ("commit_index", "database_term", "last_index", "last_term", "consistent_index", "revision")
 
-HOSTS: dict[str, dict[str, t.Any]] = {
-    "name": {"type": "str", "required": True},
-    "running": {"type": "bool", "required": True},
-    "state": {
-        "type": "str",
-        "choices": ["absent", "empty", "data", "incomplete", "staged", "unreadable"],
-        "required": True,
-    },
-    "directory": {"type": "dict", "required": True},
-}
+
+class RecoveryPlan(Outcome, RecoveryData):
+    """The plan of a recovery. `text` describes the surviving data on each host."""
+
+    text: str
 
 
-def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
-    """Plans how to restore quorum. Raises Refused, EtcdError, InvalidEndpoint."""
-    hosts = [_parse_host(host_data) for host_data in params["hosts"]]
-    connection = connection_of(params)
+def plan_recovery(
+    *,
+    connection: ConnectionOptions,
+    hosts: t.Sequence[RecoveryHost],
+    unreachable: t.Sequence[str] = (),
+    survivor: str = "",
+    database_only: bool = False,
+    known_states: t.Sequence[t.Mapping[str, t.Any]] = (),
+    cluster_name: str = "",
+    accept: t.Sequence[str] = (),
+) -> RecoveryPlan:
+    """Plans how to restore quorum, unless starting members would. Raises Refused, EtcdError, InvalidEndpoint.
+
+    unreachable: the names of the other hosts, only for display.
+    survivor: the member whose data is kept, which confirms the recovery. Without it, the refusal recommends one.
+    database_only: allows a survivor whose WAL cannot be replayed in full, and so loses writes.
+    known_states: the fields of each KnownState. A state with a write that the best host lacks is refused.
+    cluster_name: the name with which the advice confirms a restore.
+    """
+    remains = [_parse_host(host) for host in hosts]
+    given = connection_of(connection)
     # Includes the members on unreachable hosts, which may still be running.
-    recorded_urls = _recorded_client_urls([host.directory for host in hosts])
-    accept = frozenset(params["accept"])
-    consent = Consent(params["survivor"] or "", accept, params["database_only"], params["cluster_name"] or "")
-    known = [KnownState(**fields) for fields in params["known_states"]]
-    with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *recorded_urls))) as pool:
-        recovery, text = observe_and_plan_recovery(pool, hosts, params["unreachable"], consent, known=known)
-    survivor = recovery.survivor
+    recorded_urls = _recorded_client_urls([host.directory for host in remains])
+    consent = Consent(survivor, frozenset(accept), database_only, cluster_name)
+    known = [KnownState(**fields) for fields in known_states]
+    with EndpointPool(replace(given, endpoints=(*given.endpoints, *recorded_urls))) as pool:
+        recovery, text = observe_and_plan_recovery(pool, remains, unreachable, consent, known=known)
+    chosen = recovery.survivor
     return {
         "changed": recovery.action != NOTHING,
         "action": recovery.action,
-        "survivor": survivor.name if survivor else None,
-        "database_only": bool(survivor and survivor.has_database_only),
+        # The role reads this only if the action has a survivor.
+        "survivor": t.cast(str, chosen.name if chosen else None),
+        "database_only": bool(chosen and chosen.has_database_only),
         "text": text,
         "diff": {"prepared": text},
         "warnings": list(recovery.warnings),
@@ -69,8 +86,7 @@ def _recorded_client_urls(directories: t.Sequence[DataDirectory]) -> list[str]:
     return urls
 
 
-def _parse_host(host: t.Mapping[str, t.Any]) -> SurvivingData:
-    """Parses a host from the results of etcd_host_info and etcd_data_dir_info."""
+def _parse_host(host: RecoveryHost) -> SurvivingData:
     directory = host["directory"]
     return SurvivingData(
         name=host["name"],

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""release_archive: gets an archive from a mirror, which is a URL or a directory on the controller."""
+"""Gets a release archive from a mirror, which is a URL or a directory. Runs only on the controller."""
 
 from __future__ import annotations
 
@@ -14,18 +14,11 @@ import time
 import typing as t
 import urllib.parse
 
-from ansible.module_utils import urls
-
 from .._core.state.text import decode_text
 from .._operations.host.atomic import rename
 from .._operations.host.release_archive import checksum_of
-from .etcd_module import UnloggedModule
+from .results import Failed, Outcome
 
-OPTIONS = {
-    **{name: {"type": "str", "required": True} for name in ("version", "architecture", "mirror")},
-    "checksum": {"type": "str", "default": ""},
-    "dest": {"type": "path", "required": True},
-}
 _CHECKSUM_FILE = "SHA256SUMS"
 _STALL_SECONDS = 60
 _CHUNK_BYTES = 1 << 16
@@ -33,24 +26,32 @@ _MAX_CHECKSUM_FILE_BYTES = 1 << 20
 # A partial file of this age is that of a killed run.
 _ABANDONED_SECONDS = 3600
 PARTIAL_SUFFIX = ".partial"
-_READ_ERRORS = (OSError, ValueError, http.client.HTTPException, urls.ConnectionError)
+# A password may contain a slash that its user has not encoded.
+_CREDENTIALS = re.compile("(?<=://)([^/]*:.*|[^/]*)@")
 
 
-def main() -> None:
-    # The URLs may contain credentials.
-    module = UnloggedModule(argument_spec=OPTIONS, supports_check_mode=True)
-    params = module.params
-    release = Release(params["mirror"], params["version"], params["architecture"])
-    try:
-        checksum = release.checksum(params["checksum"])
-        path, changed = release.provide(checksum, params["dest"], module.check_mode)
-    except MirrorError as error:
-        module.fail_json(msg=str(error))
-    module.exit_json(changed=changed, path=path, checksum=checksum, diff={"before": "", "after": f"{path}\n"})
+class Archive(Outcome):
+    path: str
+    # As `algorithm:digest`.
+    checksum: str
 
 
-class MirrorError(Exception):
-    """A failure to get or verify a release archive. The message gives the cause and the next step."""
+def download(
+    version: str, architecture: str, mirror: str, dest: str, checksum: str = "", check_mode: bool = False
+) -> Archive:
+    """Downloads a release to the directory `dest`, unless that has it already, and verifies it.
+
+    The mirror has a directory such as v3.6.18 for each release. `checksum` is as for `Release.checksum`. The URLs may
+    contain credentials, which no message shows. The proxies and the trusted CAs are those of the environment.
+    """
+    release = Release(mirror, version, architecture)
+    expected = release.checksum(checksum)
+    path, changed = release.provide(expected, os.path.expanduser(dest), check_mode)
+    return {"changed": changed, "path": path, "checksum": expected, "diff": {"before": "", "after": f"{path}\n"}}
+
+
+class MirrorError(Failed):
+    """A failure to get or verify a release archive."""
 
 
 class Release:
@@ -144,18 +145,32 @@ def _open_source(source: str) -> t.Iterator[t.BinaryIO]:
     try:
         with _open_url_or_file(source) as file:
             yield file
-    except _READ_ERRORS as error:
-        cause = str(getattr(error, "strerror", "") or error)
+    except (OSError, ValueError, http.client.HTTPException) as error:
         raise MirrorError(
-            f"The controller cannot read {_hide_credentials(source)}: {_hide_credentials(cause)}. "
+            f"The controller cannot read {_hide_credentials(source)}: {_cause_of(error, source)}. "
             "Check etcd_cluster_version, or set etcd_cluster_mirror to a URL or a directory that has the release."
         ) from error
 
 
+def _cause_of(error: Exception, source: str) -> str:
+    """Returns why a source cannot be read, without its credentials."""
+    is_invalid = isinstance(error, (ValueError, http.client.InvalidURL)) and not isinstance(error, OSError)
+    if is_invalid and _CREDENTIALS.search(source):
+        # These errors quote a part of the URL, which may be a part of the password.
+        return "the URL is invalid, or its credentials have a character that must be percent-encoded"
+    return _hide_credentials(str(getattr(error, "strerror", "") or error))
+
+
 def _open_url_or_file(source: str) -> t.BinaryIO:
-    if "://" in source:
-        return urls.open_url(source, timeout=_STALL_SECONDS)
-    return open(source, "rb")
+    if "://" not in source:
+        return open(source, "rb")
+    # The controller has Ansible. Its steps import this file without downloading anything.
+    from ansible.module_utils import urls  # pylint: disable=import-outside-toplevel
+
+    try:
+        return t.cast(t.BinaryIO, urls.open_url(source, timeout=_STALL_SECONDS))
+    except urls.ConnectionError as error:
+        raise OSError(str(error)) from error
 
 
 def _verify_checksum(path: str, source: str, checksum: str) -> None:
@@ -170,4 +185,4 @@ def _verify_checksum(path: str, source: str, checksum: str) -> None:
 
 def _hide_credentials(text: str) -> str:
     """Returns the text without the `user:password@` of any URL in it."""
-    return re.sub("(?<=://)[^/]*@", "", text)
+    return _CREDENTIALS.sub("", text)

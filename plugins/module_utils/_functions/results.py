@@ -11,7 +11,7 @@ Result = t.Dict[str, t.Any]
 
 
 class Outcome(t.TypedDict, total=False):
-    """The fields that Ansible reports. A function returns a failure, instead of raising it, to keep its other fields."""
+    """The fields that Ansible reports. A function returns a failure instead of raising it to keep other fields."""
 
     changed: bool
     # One diff in Ansible's format, or a list of them.

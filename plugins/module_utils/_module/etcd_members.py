@@ -12,10 +12,11 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from .._client.errors import EtcdError
 from .._client.net.addresses import InvalidEndpoint
 from .._core.refusals.advice import MODULE, wording
+from .._functions.etcd_cluster_info import describe_cluster
+from .._functions.failures import failure_result
+from .._functions.results import Result
 from .._operations.cluster.exceptions import Refused
-from .arguments import CONNECTION, CONNECTION_TOGETHER, range_problem
-from .etcd_cluster_info import describe_cluster
-from .results import Result, failure_result
+from .arguments import CONNECTION, CONNECTION_TOGETHER, connection_options, range_problem
 
 # Concerns that make the member list unreliable or its names unstable. Member health is reported in host variables.
 _WARNING_CODES = (
@@ -32,7 +33,7 @@ class InventoryError(Exception):
     """The error for invalid inventory options, or a cluster that cannot be queried. The message is for the user."""
 
 
-def connection_options(options: t.Mapping[str, t.Any]) -> Result:
+def validate_connection(options: t.Mapping[str, t.Any]) -> Result:
     """Validates the connection options as a module does, with environment fallbacks. Raises InventoryError."""
     parameters = {name: value for name, value in options.items() if value is not None}
     validation = ArgumentSpecValidator(CONNECTION, required_together=CONNECTION_TOGETHER).validate(parameters)
@@ -42,10 +43,10 @@ def connection_options(options: t.Mapping[str, t.Any]) -> Result:
     return validation.validated_parameters
 
 
-def describe_members(connection: Result) -> Result:
+def describe_members(options: Result) -> Result:
     """Returns the result of etcd_cluster_info. Raises InventoryError with the cause and the next step."""
     try:
-        return describe_cluster({**connection, "hash": False, "expires_within_days": 0, "desired_members": None})
+        return dict(describe_cluster(connection=connection_options(options), expires_within_days=0))
     except (EtcdError, InvalidEndpoint, Refused) as cause:
         raise InventoryError(wording(failure_result(cause)["msg"], MODULE)) from None
 

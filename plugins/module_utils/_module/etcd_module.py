@@ -10,7 +10,6 @@ import sys
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 # Parts of option specifications. option_forms.py describes `context`.
 KEEP_EMPTY = {"context": {"keep_empty": True}}
@@ -59,31 +58,6 @@ class EtcdModule(AnsibleModule):  # type: ignore[misc]
             msg = self._problem
             result = {"changed": False, "done": []}
         super().fail_json(msg=msg, **result)
-
-
-class UnloggedModule(EtcdModule):
-    """A module that neither logs nor returns its options, which hold file contents.
-
-    `no_log` would mask those contents in the result too.
-    """
-
-    def log(self, msg: str, log_args: t.Any = None) -> None:  # noqa: ARG002
-        """Logs only that the module was invoked, because Ansible's message contains the options."""
-        super().log("Invoked")
-
-    def exit_json(self, **result: t.Any) -> t.Any:
-        super().exit_json(**result, invocation={})
-
-    def fail_json(self, msg: str, **result: t.Any) -> t.Any:
-        super().fail_json(msg, **result, invocation={})
-
-
-def validate_options(module: AnsibleModule, spec: dict[str, t.Any], options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Returns options with the defaults of another module's specification. Fails `module` if they are invalid."""
-    result = ArgumentSpecValidator(spec).validate({name: value for name, value in options.items() if value is not None})
-    if result.error_messages:
-        module.fail_json(msg=result.error_messages[0])
-    return t.cast("dict[str, t.Any]", result.validated_parameters)
 
 
 def is_canonical(option: t.Mapping[str, t.Any], value: object) -> bool:

@@ -192,21 +192,8 @@ def _parse_initial_cluster(value: object) -> dict[str, list[str]]:
     return members
 
 
-def _parse_hex_id(value: object) -> str:
-    if not isinstance(value, str) or not re.fullmatch(r"(0x)?[0-9a-f]{1,16}", value.lower()):
-        raise ValueError(f"is {value!r}: use a hexadecimal ID, in quotes")
-    return value
-
-
 def _parse_indexes(value: object) -> dict[str, int]:
     return {str(name): _parse_int(index) for name, index in _parse_dict(value).items()}
-
-
-def _parse_snapshot(value: object) -> dict[str, t.Any]:
-    snapshot = _parse_dict(value)
-    if not all(isinstance(snapshot.get(key), str) for key in ("path", "sha256")):
-        raise ValueError("needs path and sha256: pass the snapshot value that quorum.etcd.etcd_snapshot returns")
-    return snapshot
 
 
 _PARSERS: t.Mapping[str, t.Callable[[object], t.Any]] = {
@@ -223,8 +210,6 @@ _PARSERS: t.Mapping[str, t.Callable[[object], t.Any]] = {
     "release": lambda value: converters.version(_parse_text(value)),
     "command": _parse_command,
     "member_id": _parse_text,
-    "hex_id": _parse_hex_id,
     "indexes": _parse_indexes,
     "initial_cluster": _parse_initial_cluster,
-    "snapshot": _parse_snapshot,
 }

@@ -5,14 +5,26 @@
 
 from __future__ import annotations
 
+import typing as t
+
+from ...module_utils._client.errors import EtcdError
+from ...module_utils._core.backup.snapshots import Retention
+from ...module_utils._core.refusals.advice import render_advice
 from ...module_utils._core.role.data import disposal
 from ...module_utils._core.role.protection import encryption
 from ...module_utils._core.state.versions import may_have_v2_keys
-from .._action import Result
+from ...module_utils._functions import etcd_backup
+from ...module_utils._functions.failures import exception_result
+from ...module_utils._functions.results import Failed
+from ...module_utils._operations.cluster.exceptions import Refused
+from .._backup import Backups, Caller, Storage
+from .._call import Call
+from .._compat import Data
 from .._scope import BACKUP_HOST, writes
-from .._step import End, Step, without_failure
+from .._step import End, Result, Step, without_failure
 from . import discard, protections
 from .change import data_paths
+from .snapshot_files import snapshot_limits
 
 
 @writes(BACKUP_HOST)
@@ -25,21 +37,17 @@ def take(step: Step) -> Result:
     is_withheld = encryption.withholds_upload(step.run)
     if is_withheld and not backup["src"]:
         step.warn("The backup is not copied off-site, because etcd_cluster_backup_recipients is blank or not set.")
-    args = {
-        "dest": options["backup_dir"],
-        "keep": backup["keep"],
-        "keep_days": backup["keep_days"] or None,
-        "src": backup["src"] or None,
-        "rehearse_with": step.run.of(step.host).desired["backup"]["rehearse_with"] or None,
-        "stall_timeout": options["stall_timeout"],
-        "max_size": options["restore_max_size"],
-        "skip_hash_check": options["restore_skip_hash_check"],
-        "offsite_command": [] if is_withheld else options["backup_offsite_command"],
-        "offsite_timeout": options["backup_offsite_timeout"],
-        "recipients": options["backup_recipients"],
-        "identity": options["backup_identity"] or None,
-    }
-    result = step.call(step.etcd("etcd_backup", **{**args, **_data_dir_options(step)})._replace(required=False))
+    rehearse_with = step.run.of(step.host).desired["backup"]["rehearse_with"]
+    if backup["src"]:
+        result = _rehearse(step, backup["src"], rehearse_with)
+    else:
+        storage = Storage(
+            recipients=options["backup_recipients"],
+            retention=Retention(backup["keep"], backup["keep_days"] or None),
+            offsite_command=[] if is_withheld else options["backup_offsite_command"],
+            offsite_timeout=options["backup_offsite_timeout"],
+        )
+        result = store(step, options["backup_dir"], _source(step, rehearse_with), storage)
     if result.get("failed"):
         _handle_failure(step, result)
     if not backup["src"] and may_have_v2_keys(step.run.of(step.host).observed["version"]):
@@ -50,23 +58,69 @@ def take(step: Step) -> Result:
     return without_failure(result)
 
 
-def _data_dir_options(step: Step) -> Result:
-    """Returns the options with which etcd_backup reads this host's data directory, or {} to use the snapshot API."""
+class Source(t.TypedDict, total=False):
+    """How a host takes a snapshot: from the data directory if that is set, and otherwise from the running cluster."""
+
+    data_dir: str
+    wal_dir: str
+    program: str
+    database_only: bool
+    rehearse_with: str
+    stall_timeout: float
+    accept: list[str]
+
+
+def _source(step: Step, rehearse_with: str) -> Source:
+    """Returns the source of the run's backup."""
     run = step.run.of(step.host)
+    source: Source = {"rehearse_with": rehearse_with, "stall_timeout": step.run.options["stall_timeout"]}
     if not disposal.decided_disposal(run)["backup_host"]:
-        return {}
-    source = {**data_paths(run), "program": run.desired["binary"]}
+        return source
+    source = {**source, **data_paths(run), "program": run.desired["binary"]}
     if not run.observed["version"]:
         # After `uninstall` has removed the binary, only the database can be used. A clean stop has committed it.
-        return {**source, "database_only": True, "rehearse_with": None}
+        return {**source, "database_only": True, "rehearse_with": ""}
     if run.observed["host"]["running"]:
-        # The module copies a running member's data only with a rehearsal.
+        # A running member's data is copied only with a rehearsal.
         return {**source, "rehearse_with": source["program"]}
     return source
 
 
+def store(step: Step, directory: str, source: Source, storage: Storage) -> Data:
+    """Takes a snapshot on the step's host, and stores it on the controller. The result may be a failure."""
+
+    def stage(staging: str) -> Data:
+        return step.start(Call(etcd_backup.stage_backup, staging=staging, connection=step.connection, **source))[0]
+
+    return _run(step, directory, lambda backups: backups.take(stage, storage, bool(source.get("rehearse_with"))))
+
+
+def _rehearse(step: Step, path: str, binary: str) -> Data:
+    """Rehearses the restore of a backup on the step's host. The result may be a failure."""
+
+    def check_room(staging: str, size: int) -> Data:
+        return step.start(Call(etcd_backup.check_room, staging=staging, size=size))[0]
+
+    def rehearse(staging: str) -> Data:
+        return step.start(Call(etcd_backup.rehearse_staged, staging=staging, rehearse_with=binary))[0]
+
+    limits = snapshot_limits(step.run)
+    directory = step.run.options["backup_dir"]
+    return _run(step, directory, lambda backups: backups.rehearse(path, check_room, rehearse, **limits))
+
+
+def _run(step: Step, directory: str, operation: t.Callable[[Backups], Data]) -> Data:
+    """Returns the result or the failure of an operation on a backup directory."""
+    caller = Caller(step.staging, step.identity(), step.warn, step.context, check_mode=not step.may_write)
+    try:
+        result = operation(Backups(directory, caller))
+    except (Refused, EtcdError, Failed) as cause:
+        result = render_advice(exception_result(cause), step.context, keeps_remedies=True)
+    return step.collect(result, required=False)
+
+
 def _handle_failure(step: Step, result: Result) -> None:
-    """Ends the step with the failed result of etcd_backup, or only warns if the run may continue."""
+    """Ends the step with the result of a failed backup, or only warns if the run may continue."""
     run = step.run
     is_saved = "snapshot" in result
     message = result.get("msg", "")

@@ -6,8 +6,11 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import posixpath
 import typing as t
+
+from ansible.errors import AnsibleError
 
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.clients.clients import certificates_to_issue
@@ -18,9 +21,12 @@ from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.role.tls import certificates, signing
 from ...module_utils._core.state.cluster_name import composed_name
 from ...module_utils._core.tls.ca_state import CAS
-from .._action import Result
+from ...module_utils._functions import ca_info, etcd_ca_extend, member_certificates, probes
+from ...module_utils._functions.ca_files import write_cas
+from .._call import Call
+from .._compat import Data
 from .._scope import CA_HOST, CA_KEY_HOST, reads, writes
-from .._step import Call, End, Step
+from .._step import End, Result, Step
 
 
 @reads(CA_HOST)
@@ -29,20 +35,45 @@ def read(step: Step) -> Result:
     run = step.run
     options = run.options
     step.when(run.desired["manages_tls"], "the role manages the certificates", keep=certificates.NO_CA)
-    args: Result = {"former_paths": run.former_ca_dirs, "passphrase": run.ca_passphrase or None}
     if run.desired["private_ca"]:
         _check_directory(step)
-        args["path"] = options["ca_dir"]
+        result = _read_private(step)
     else:
-        paths = {"ca": options["ca_cert"], "peer_ca": options["peer_ca_cert"]}
-        args["bundles"] = {name: step.lookup("quorum.etcd.pem", path, kind="bundle") for name, path in paths.items()}
-    result = step.call(Call("etcd_ca_info", args, required=False))
+        bundles: ca_info.Bundles = {
+            "ca": step.ca_bundle(options["ca_cert"]),
+            "peer_ca": step.ca_bundle(options["peer_ca_cert"]),
+        }
+        result = step.call(Call(ca_info.read_cas, bundles=bundles).optional())
     if result.get("permission_denied"):
         step.warn(result["msg"])
         return dict(certificates.unreadable_cas(result["msg"]))
     if result.get("failed"):
         raise End(result)
     return result
+
+
+def _read_private(step: Step) -> Result:
+    """Reads the private CAs. If they are on the controller with keys in Ansible Vault, reads them again, decrypted."""
+    run = step.run
+    path = run.options["ca_dir"]
+
+    def read_with(keys: dict[str, str]) -> Data:
+        call = Call(
+            ca_info.read_cas,
+            path=path,
+            former_paths=run.former_ca_dirs,
+            passphrase=run.ca_passphrase,
+            decrypted_keys=keys,
+        )
+        return step.start(call)[0]
+
+    result = read_with({})
+    vaulted = [name for name, protection in result.get("keys", {}).items() if protection == "vault"]
+    if vaulted and step.is_local:
+        # Without the vault password, the first result reports the problem.
+        with contextlib.suppress(AnsibleError):
+            result = read_with({name: step.vaulted_text(f"{path}/{name}.key") for name in vaulted})
+    return step.collect(result, required=False)
 
 
 def _check_directory(step: Step) -> None:
@@ -55,14 +86,28 @@ def _check_directory(step: Step) -> None:
             step.warn(warning)
 
 
-def _key_access(step: Step) -> Result:
-    """Returns the options of ca_files for the mode and the group of the key files."""
-    return {"mode": step.run.ca["access"]["key"], "group": step.run.ca["access"]["group"] or None}
+class _KeyAccess(t.TypedDict):
+    passphrase: str
+    mode: str
+    group: str
 
 
-def _directory_options(run: Run, path: str) -> Result:
-    """Returns the options with which ca_files creates the directory `path`."""
-    return {"directory": path, "directory_mode": run.ca["access"]["directory"], "gitignore": run.options["ca_dir"]}
+class _NewDirectory(_KeyAccess):
+    directory: str
+    directory_mode: str
+    gitignore: str
+
+
+def _key_access(run: Run) -> _KeyAccess:
+    """Returns the arguments of write_cas that protect the key files."""
+    access = run.ca["access"]
+    return {"passphrase": run.ca_passphrase, "mode": access["key"], "group": access["group"] or ""}
+
+
+def _in_directory(run: Run, path: str) -> _NewDirectory:
+    """Returns the arguments with which write_cas also creates the directory `path`."""
+    mode = run.ca["access"]["directory"]
+    return {**_key_access(run), "directory": path, "directory_mode": mode, "gitignore": run.options["ca_dir"]}
 
 
 @writes(CA_HOST)
@@ -72,7 +117,7 @@ def protect(step: Step) -> Result:
     step.when(pending.installation(run).protect_ca, "a CA key is exposed or not encrypted yet", keep=run.ca)
     unencrypted = [f"{run.options['ca_dir']}/{name}" for name in certificates.keys_to_encrypt(run)]
     # Group access is removed too: CAs that are shared with a group on purpose would not be open to all users.
-    _write_cas(step, restrict=run.ca["exposed"], encrypt=unencrypted)
+    step.call(Call(write_cas, **_key_access(run), restrict=run.ca["exposed"], encrypt=unencrypted))
     return read(step)
 
 
@@ -88,19 +133,8 @@ def _create_cas(step: Step, directory: str) -> None:
     options = step.run.options
     paths = [f"{directory}/{name}" for name in CAS]
     name = composed_name(options["name"])
-    _write_cas(
-        step, **_directory_options(step.run, directory), create=paths, organization=name, days=options["ca_days"]
-    )
-
-
-def _write_cas(step: Step, **args: t.Any) -> None:
-    """Runs ca_files with these options, the passphrase and the permissions for keys."""
-    step.call(Call("ca_files", {**args, "passphrase": step.run.ca_passphrase or None, **_key_access(step)}))
-
-
-def _read_vaulted_key(step: Step, path: str) -> str:
-    """Returns the text of a key that is encrypted with ansible-vault. It is decrypted in memory only."""
-    return step.lookup("ansible.builtin.file", path, rstrip=False)
+    access = _in_directory(step.run, directory)
+    step.call(Call(write_cas, **access, create=paths, organization=name, days=options["ca_days"]))
 
 
 @writes(CA_HOST)
@@ -111,16 +145,16 @@ def extend(step: Step) -> Result:
     expired = run.certificate_plan["expired_cas"]
     for name in expired:
         is_vaulted = run.ca["keys"].get(name) == "vault"
-        key_content = _read_vaulted_key(step, f"{directory}/{name}.key") if is_vaulted else None
-        args = {
-            "path": f"{directory}/{name}.crt",
-            "days": run.options["ca_days"],
+        call = Call(
+            etcd_ca_extend.extend_ca,
+            path=f"{directory}/{name}.crt",
+            days=run.options["ca_days"],
             # The clock of the CA host may be behind.
-            "expires_within_days": 0.5,
-            "passphrase": run.ca_passphrase or None,
-            "key_content": key_content,
-        }
-        step.call(Call("etcd_ca_extend", args))
+            expires_within_days=0.5,
+            passphrase=run.ca_passphrase,
+            key_content=step.vaulted_text(f"{directory}/{name}.key") if is_vaulted else "",
+        )
+        step.call(call)
     if "ca" in map(posixpath.basename, expired):
         step.show(
             f"After this run, give your clients {run.desired['pki']}/ca.crt from a member, and restart them. "
@@ -141,20 +175,22 @@ def issue(step: Step, for_clients: bool = False, only_unusable: bool = False) ->
     step.when(is_due, "a certificate is due")
     if only_unusable:
         step.when(run.member_name in run.certificate_plan["unusable"], "this host has an unusable certificate")
-    return sign(step, certificates.certificate_requests(run, for_clients))
+    return sign(step, certificates.certificate_requests(run, for_clients), run.options["certificate_days"])
 
 
-def sign(step: Step, requests: t.Sequence[Result], **validity: t.Any) -> Result:
-    """Issues the requested certificates with the private CAs. `validity` overrides their configured lifetime."""
+def sign(step: Step, requests: list[t.Any], days: int, minutes: int = 0) -> Result:
+    """Issues the requested certificates with the private CAs, for this lifetime."""
     run = step.run
-    args = {
-        "certificates": requests,
-        "organization": composed_name(run.options["name"]),
-        "days": run.options["certificate_days"],
-        "passphrase": run.ca_passphrase or None,
-        "ca_keys": {path: _read_vaulted_key(step, path) for path in certificates.vaulted_keys(run, requests)},
-    }
-    return step.call(Call("member_certificates", {**args, **validity}))
+    call = Call(
+        member_certificates.issue_certificates,
+        certificates=requests,
+        organization=composed_name(run.options["name"]),
+        days=days,
+        minutes=minutes,
+        passphrase=run.ca_passphrase,
+        ca_keys={path: step.vaulted_text(path) for path in certificates.vaulted_keys(run, requests)},
+    )
+    return step.call(call)
 
 
 @reads(CA_KEY_HOST)
@@ -162,10 +198,7 @@ def read_key(step: Step) -> Result:
     """Returns the name and the Base64 content of one CA key of an adopted cluster, from the host that has the key."""
     wanted = step.run.ca_import
     step.when(wanted["key"], "the CA directory lacks this key")
-    return {
-        "name": wanted["name"],
-        "content": step.call(Call("ansible.legacy.slurp", {"src": wanted["key"]}))["content"],
-    }
+    return {"name": wanted["name"], "content": step.call(Call(probes.read_file, path=wanted["key"]))["content"]}
 
 
 @writes(CA_HOST)
@@ -179,14 +212,13 @@ def store(step: Step) -> Result:
             if "content" in key:
                 keys[f"{directory}/{key['name']}.key"] = base64.b64decode(key["content"]).decode()
     texts = {f"{directory}/{ca['name']}.crt": ca["text"] for ca in ca_imports(run)}
-    with step.secret():
-        _write_cas(step, **_directory_options(run, directory), keys=keys, certificates=texts)
+    step.call(Call(write_cas, **_in_directory(run, directory), keys=keys, certificates=texts))
     return read(step)
 
 
 def _rename_in_ca_dir(step: Step, old: str, new: str) -> None:
     directory = step.run.options["ca_dir"]
-    _write_cas(step, renames={f"{directory}/{old}": f"{directory}/{new}"})
+    step.call(Call(write_cas, **_key_access(step.run), renames={f"{directory}/{old}": f"{directory}/{new}"}))
 
 
 @writes(CA_HOST)
@@ -197,7 +229,7 @@ def prepare_new(step: Step) -> Result:
     if without_keys:
         # Store the CAs of the hosts first: they include the new CAs of an earlier rotation that the hosts depend on.
         texts = {f"{directory}/{name}.crt": text for name, text in without_keys.common_cas.items()}
-        _write_cas(step, **_directory_options(step.run, directory), certificates=texts)
+        step.call(Call(write_cas, **_in_directory(step.run, directory), certificates=texts))
     step.remove(*(f"{directory}/new-{stage}" for stage in ("prepared", "trusted", "signing")))
     _create_cas(step, f"{directory}/new-prepared")
     # Tells this result from that of an earlier rotation in the same play.
@@ -225,6 +257,7 @@ def replace_old(step: Step) -> Result:
     directory = step.run.options["ca_dir"]
     # The CA in new-signing keeps signing until its certificate has been copied.
     names = [f"{ca}.key" for ca in CAS] + [f"{ca}.crt" for ca in CAS]
-    _write_cas(step, copies={f"{directory}/new-signing/{name}": f"{directory}/{name}" for name in names})
+    copies = {f"{directory}/new-signing/{name}": f"{directory}/{name}" for name in names}
+    step.call(Call(write_cas, **_key_access(step.run), copies=copies))
     step.remove(f"{directory}/new-signing")
     return read(step)

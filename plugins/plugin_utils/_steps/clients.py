@@ -8,20 +8,16 @@ from __future__ import annotations
 from ...module_utils._core.options.clients import passwords
 from ...module_utils._core.role.clients import client_checks, clients
 from ...module_utils._core.role.run.conditions import ensures_authentication
-from .._action import Result
+from ...module_utils._functions import client_files, etcd_authentication, etcd_role, etcd_user
+from .._call import Call
 from .._scope import CLIENT, CONTROLLER, MOVE_QUERY_HOST, QUERY_HOST, reads, writes
-from .._step import Call, Step
+from .._step import Result, Step
+from .cluster import waiting
 
 
-def authentication_call(step: Step) -> Call:
+def authentication_call(step: Step) -> Call[Result]:
     """Returns the call that enables authentication with the inventory's root password."""
-    options = step.run.options
-    args = {
-        "root_password": step.run.root_password,
-        "accept": options["accept"],
-        "wait_timeout": options["wait_timeout"],
-    }
-    return step.etcd("etcd_authentication", **args)
+    return Call(etcd_authentication.enable, **waiting(step), root_password=step.run.root_password)
 
 
 @writes(QUERY_HOST)
@@ -34,16 +30,29 @@ def enable_authentication(step: Step) -> Result:
     return step.call(authentication_call(step))
 
 
-def account_calls(step: Step) -> list[Call]:
+def account_calls(step: Step) -> list[Call[Result]]:
     """Returns the calls that create or update the etcd roles of the clients, and then their users."""
     accounts = clients.client_accounts(step.run)
-    calls = [step.etcd("etcd_role", name=account["name"], permissions=account["permissions"]) for account in accounts]
+    calls: list[Call[Result]] = [
+        Call(
+            etcd_role.manage_role, connection=step.connection, name=account["name"], permissions=account["permissions"]
+        )
+        for account in accounts
+    ]
     for account in accounts:
         name = account["name"]
         password = passwords(step.run.raw_clients)[name]
-        # Roles that an administrator has granted stay.
-        args = {"user_password": password or None, "no_password": not password, "roles": [name], "append": True}
-        calls.append(step.etcd("etcd_user", name=name, **args))
+        call = Call(
+            etcd_user.manage_user,
+            connection=step.connection,
+            name=name,
+            user_password=password or None,
+            no_password=not password,
+            roles=[name],
+            # Roles that an administrator has granted stay.
+            append=True,
+        )
+        calls.append(call)
     return calls
 
 
@@ -66,18 +75,16 @@ def before_update(step: Step) -> Result:
     return create_accounts(step)
 
 
-def _client_files_options(step: Step) -> Result:
-    """Returns the options of client_files that describe the current client of the loop."""
-    client = step.run.client
-    shared = {name: client[name] for name in ("dest", "owner", "reload_command")}
-    return {**shared, "manifest": client["manifest"] or None, **clients.client_request(step.run)}
-
-
 @reads(CLIENT)
 def inspect(step: Step, show: bool = False) -> Result:
     """Compares one client's files with the inventory. Only with `show` does a difference count as a change."""
-    args = {**_client_files_options(step), "request_timeout": step.run.options["request_timeout"]}
-    result = step.call(Call("client_files", {**args, "access": clients.access_request(step.run)}))
+    call = Call(
+        client_files.deliver,
+        **clients.client_request(step.run),
+        access=clients.access_request(step.run),
+        request_timeout=step.run.options["request_timeout"],
+    )
+    result = step.call(call)
     step.changed &= show
     return result
 
@@ -86,16 +93,18 @@ def inspect(step: Step, show: bool = False) -> Result:
 def update(step: Step) -> Result:
     """Writes the files of one client, reloads it if needed, and waits until it is healthy."""
     client = step.run.client
-    request = _client_files_options(step)
-    args = {
+    request = clients.client_request(step.run)
+    # The inspection has examined the certificate, and watched the connections.
+    request["certificate"] = None
+    request["processes"]["seconds"] = 0
+    call = Call(
+        client_files.deliver,
         **request,
-        "certificate": None,
-        "processes": {**request["processes"], "seconds": 0},
-        "force_reload": client["force"],
-        "health_command": client["health_command"],
-        "wait_timeout": step.run.options["wait_timeout"],
-    }
-    return step.call(Call("client_files", args))
+        force_reload=client["force"],
+        health_command=client["health_command"],
+        wait_timeout=step.run.options["wait_timeout"],
+    )
+    return step.call(call)
 
 
 @reads(CONTROLLER)

@@ -12,10 +12,9 @@ from ...module_utils._core.role.run.reachability import connected_hosts, connect
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._operations.backup.age import check_recipients
 from .. import _plaintext
-from .._action import Result
 from .._play import strategy_problems
 from .._scope import CONTROLLER, EACH_HOST, reads
-from .._step import Step
+from .._step import Result, Step
 from . import reachability, restore_source
 
 

@@ -23,17 +23,19 @@ from ...module_utils._core.role.clients.root_password import with_login_step
 from ...module_utils._core.role.identity.identity_report import clusters_text, context_of, identity_findings
 from ...module_utils._core.role.report import offers, repetition
 from ...module_utils._core.role.report.drift_findings import drift_findings, plaintext_findings
-from ...module_utils._core.role.report.evidence import build_observation, query_options
+from ...module_utils._core.role.report.evidence import build_observation, wider_connection
 from ...module_utils._core.role.run.group import connection, query_host
 from ...module_utils._core.role.run.host_prerequisites import credential_findings, dependent_findings
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.finding import FAILURE, Finding
-from .._action import Result
+from ...module_utils._functions import cluster_plan, etcd_alarm, etcd_member, recovery_plan
+from .._call import Call
 from .._observation import all_backups
 from .._scope import CONTROLLER, QUERY_HOST, reads
-from .._step import Call, End, Step, without_failure
+from .._step import End, Result, Step, without_failure
 from . import copies, later_writes, lease, recover
-from .hosts import brief_inspection_options, inspect_with_evidence
+from .cluster import status_call
+from .hosts import brief_inspection, inspect_with_evidence
 
 # The steps that start, await or query members.
 _STEPS_USING_MEMBERS = ("members.", "reboot.", "plan.", "change.finish", "identity.verify")
@@ -42,8 +44,8 @@ _STEPS_THAT_PLAN = ("plan.", "removal.check", "removal.remove", "recover.plan_re
 
 
 def _query_cluster(step: Step, host: str = "") -> Result:
-    """Returns the result of etcd_cluster_info, even a failed one, from `host` or else from the step's host."""
-    return step.call(Call("etcd_cluster_info", query_options(step.run, host or step.host), required=False, host=host))
+    """Returns the cluster's status, or the failure, from `host` or else from the step's host."""
+    return step.call(status_call(wider_connection(step.run, host or step.host)).optional().on(host))
 
 
 def _diagnose(step: Step, observed: Observation) -> Diagnosis:
@@ -58,23 +60,32 @@ def _diagnose(step: Step, observed: Observation) -> Diagnosis:
 
 
 def _planners(step: Step) -> offers.Planners:
-    """Returns the callbacks with which a diagnosis runs planning modules and reads data directories, in check mode."""
+    """Returns the callbacks with which a diagnosis runs planners and reads data directories, in check mode."""
     run = step.run
 
-    def ask(module: str, args: Result) -> Result:
-        host = query_host(run)
-        return step.probe(Call(module, {**connection(run, host), **args}, required=False, host=host))
+    def ask(function: t.Callable[..., Result]) -> t.Callable[[Result], Result]:
+        def plan(request: Result) -> Result:
+            host = query_host(run)
+            return step.probe(Call(function, connection=connection(run, host), **request).optional().on(host))
+
+        return plan
 
     def read_data(host: str) -> Result:
         calls = later_writes.describe_call(run.of(host)), recover.read_data_dir_call(run.of(host))
-        described, data = (step.probe(call._replace(required=False, host=host)) for call in calls)
+        described, data = (step.probe(call.optional().on(host)) for call in calls)
         return {**data, "states": later_writes.states_in(run.of(host), described) if "states" in described else []}
 
-    return offers.Planners(ask, read_data)
+    return offers.Planners(
+        plan_cluster=ask(cluster_plan.plan_deployment),
+        plan_removal=ask(etcd_member.ensure_member),
+        plan_disarming=ask(etcd_alarm.disarm_alarms),
+        plan_recovery=ask(recovery_plan.plan_recovery),
+        read_data=read_data,
+    )
 
 
 def _observe(run: Run, cluster: t.Mapping[str, t.Any], other_findings: t.Iterable[Finding] = ()) -> Observation:
-    """Returns the input of a diagnosis: the result of etcd_cluster_info, the inspected hosts and the backups."""
+    """Returns the input of a diagnosis: the cluster's status, the inspected hosts and the backups."""
     observed = build_observation(run, with_login_step(run, cluster), run.reachable, identity_findings(run, cluster))
     backups = all_backups(observed.results, run.options.get("backup_dir", ""))
     archives = offers.archive_verdicts(run, observed, on_new_hosts=True)
@@ -151,5 +162,5 @@ def _inspect_all(step: Step) -> t.Iterator[tuple[str, Observed]]:
     """Yields each host that is still reachable, with a new inspection that has the evidence for a diagnosis."""
     for host in step.run.reachable:
         with contextlib.suppress(AnsibleConnectionFailure):
-            call = Call("etcd_host_info", brief_inspection_options(step.run.of(host)), host=host)
-            yield host, t.cast(Observed, inspect_with_evidence(step, call))
+            inspected = inspect_with_evidence(step, brief_inspection(step.run.of(host)), host)
+            yield host, t.cast(Observed, inspected)

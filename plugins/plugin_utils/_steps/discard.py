@@ -10,19 +10,24 @@ import typing as t
 
 from ...module_utils._core.records.disposal import Disposal, StoredData
 from ...module_utils._core.role.data import disposal, revision
-from .._step import Call, Step
+from ...module_utils._functions import member_data
+from .._call import Call
+from .._step import Result, Step
 from . import copies
 from .change import data_paths
+from .cluster import status_call
 
 
 def read_stored_data(step: Step, host: str) -> StoredData:
     """Returns what the host's data directory holds. For a restore, also reads the revisions of earlier clusters."""
     run = step.run.of(host)
-    revision_sources = {"backup_dir": run.options["backup_host_dir"], "revision_file": revision.host_file(run)}
-    args = data_paths(run)
-    if run.operation.restores:
-        args.update(revision_sources)
-    return t.cast(StoredData, step.call(Call("member_data", args, host=host))["data"])
+    call = Call(
+        member_data.describe,
+        **data_paths(run),
+        backup_dir=run.options["backup_host_dir"] if run.operation.restores else "",
+        revision_file=revision.host_file(run) if run.operation.restores else "",
+    )
+    return step.call(call.on(host))["data"]
 
 
 def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: str = "") -> Disposal:
@@ -52,7 +57,7 @@ def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: s
 
 def _query_live_cluster(step: Step) -> disposal.LiveCluster | None:
     """Returns the running cluster's ID, member IDs and highest revision, or None if it has no quorum."""
-    status = step.call(step.etcd("etcd_cluster_info", expires_within_days=0)._replace(required=False))
+    status: Result = step.call(status_call(step.connection).optional())
     if not status.get("has_quorum"):
         return None
     ids = frozenset(member["id"] for member in status["members"])
@@ -63,4 +68,4 @@ def keep(step: Step) -> None:
     """Sets this host's data aside if the plan keeps it. Must precede every deletion of a member's data."""
     planned = disposal.decided_disposal(step.run)
     if disposal.kept_paths(planned, step.host):
-        step.call(Call("member_data", {**data_paths(step.run), "keep_as": planned["suffix"]}))
+        step.call(Call(member_data.keep, **data_paths(step.run), suffix=planned["suffix"]))

@@ -22,9 +22,10 @@ from ...module_utils._core.role.report import check_comparison, differences
 from ...module_utils._core.role.run.host_prerequisites import host_preflight
 from ...module_utils._core.role.run.pending import opens_firewall
 from ...module_utils._core.role.run.state import Run
-from .._action import Result
+from ...module_utils._functions import etcd_authentication, host_info, probes
+from .._call import Call
 from .._scope import EACH_HOST, QUERY_HOST, reads
-from .._step import Call, End, Step
+from .._step import End, Result, Step
 from . import change, clients, firewall, hosts, identity
 
 _CONSENTS = (codes.WOULD_LOCK_OUT_CLIENTS, codes.ROOT_PASSWORD_UNKNOWN)
@@ -59,8 +60,14 @@ def _compare_only_protections(step: Step, run: Run, reason: str) -> Result:
     """Returns the protections, such as TLS, that the host lacks. `reason` says why nothing else is compared."""
     settings = {flag: value for flag, value in run.desired["settings"].items() if flag in check_comparison.TLS_FLAGS}
     if settings and run.options["tls"]:
-        args = {"service": run.options["service"], "program": run.desired["binary"], "settings": settings}
-        inspection = step.probe(Call("etcd_host_info", {**change.member_data_options(run), **args}, required=False))
+        call = Call(
+            host_info.describe_host,
+            **change.member_data_options(run),
+            service=run.options["service"],
+            program=run.desired["binary"],
+            settings=settings,
+        )
+        inspection = step.probe(call.optional())
         run = run.updated(observed={**run.observed, "host": inspection.get("host", run.observed["host"])})
     return _comparison(check_comparison.missing_protections(run), unknown=reason)
 
@@ -70,15 +77,16 @@ def _compare_everything(step: Step, run: Run) -> Result:
     verdicts: list[object] = [check_job_units(run.options)]
     if not run.desired["is_foreign"]:
         bundles = _given_ca_bundles(step, run)
-        run = check_comparison.with_inspection(run, t.cast(Observed, step.probe(hosts.inspection_call(run))), bundles)
+        run = check_comparison.with_inspection(
+            run, t.cast(Observed, step.probe(hosts.inspection_call(hosts.full_inspection(run)))), bundles
+        )
         verdicts += [verify(run, host_problems(run)), *host_preflight(run)]
     refusals = [verdict for verdict in verdicts if isinstance(verdict, Refusal)]
     obstacles = [f"First solve {refusal.code}: {refusal.message}. " + refusal.next_step for refusal in refusals]
     with step.rendering(run):
         drift = check_comparison.all_differences(run, identity.parse_chain)
     for job in differences.outdated_jobs(run, drift):
-        with step.secret():
-            stored = step.probe(Call("ansible.legacy.slurp", {"src": job["config_file"]}))["content"]
+        stored = step.probe(Call(probes.read_file, path=job["config_file"]))["content"]
         drift += differences.login_differences(run, job, base64.b64decode(stored).decode(errors="replace"))
     closed_ports = firewall.ensure_ports(step) if opens_firewall(run) else None
     drift += differences.firewall_differences(closed_ports or ())
@@ -91,7 +99,7 @@ def _given_ca_bundles(step: Step, run: Run) -> list[str]:
     if not run.desired["given_certificates"]:
         return []
     paths = (run.options["ca_cert"], run.options["peer_ca_cert"])
-    return [step.lookup("quorum.etcd.pem", path, kind="bundle") for path in paths]
+    return [step.ca_bundle(path) for path in paths]
 
 
 @reads(QUERY_HOST)
@@ -104,7 +112,7 @@ def compare_access(step: Step) -> Result:
 
 
 def access_differences(step: Step) -> Result:
-    """Returns how authentication, users and roles differ from the inventory, by running their modules in check mode.
+    """Returns how authentication, users and roles differ from the inventory, by running their functions in check mode.
 
     In the result, `consents` has the refusal codes that a deployment would need accepted.
     """
@@ -123,19 +131,20 @@ def access_differences(step: Step) -> Result:
     return _comparison(drift, consents=consents)
 
 
-def _planned_actions(step: Step, call: Call, **args: t.Any) -> list[str]:
-    """Returns the actions that a module would take. `args` override those of the call."""
+def _planned_actions(step: Step, call: Call[Result]) -> list[str]:
+    """Returns the actions that a call would take."""
     # Do not wait for a cluster that has just lost its quorum.
-    args = {**call.args, **args, "wait_timeout": step.run.options["request_timeout"]}
-    plan = step.probe(call._replace(args=args))["plan"]
+    plan = step.probe(call.with_args(wait_timeout=step.run.options["request_timeout"]))["plan"]
     return [planned["action"] for planned in plan]
 
 
 def _plan_authentication(step: Step, accept: list[str]) -> tuple[list[str], list[str]]:
     """Returns the actions that etcd_authentication would take, and the refusal codes that it needs accepted."""
-    call = step.etcd("etcd_authentication", root_password=step.run.root_password)
+    call = Call(
+        etcd_authentication.enable, connection=step.connection, root_password=step.run.root_password, accept=accept
+    )
     try:
-        return _planned_actions(step, call, accept=accept), accept
+        return _planned_actions(step, call), accept
     except End as end:
         code = (end.result.get("refusal") or {}).get("code")
         if code not in _CONSENTS or code in accept:

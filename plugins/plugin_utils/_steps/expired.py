@@ -9,10 +9,12 @@ import base64
 
 from ...module_utils._core.role.existing import adoption, expired
 from ...module_utils._core.role.existing.startable import check_disks_of
-from .._action import Result
+from ...module_utils._functions import expired_certificates, member_service, probes
+from .._call import Call
+from .._compat import Data
 from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, reads, writes
-from .._step import Call, Step
-from .members import gate_call, service_call
+from .._step import Result, Step
+from .members import gate_call, unit_of
 
 
 @reads(CA_HOST)
@@ -23,7 +25,7 @@ def plan(step: Step) -> Result:
     """
     run = step.run
     files = expired.expired_files(run)
-    signed: Result = {}
+    signed: Data = {}
     for key in dict.fromkeys(file.key for file in files if file.key):
         texts = {expired_file.file["text"] for expired_file in files if expired_file.key == key}
         signed.update(_sign(step, key, sorted(texts)))
@@ -38,17 +40,21 @@ def plan(step: Step) -> Result:
 
 def _sign(step: Step, key: expired.Key, texts: list[str]) -> Result:
     """Renews the certificates `texts` with a CA key. Returns the new certificate or the problem, by the old text."""
-    with step.secret():
-        content = step.lookup("ansible.builtin.file", key.path) if key.is_vaulted else None
-        if key.host:
-            read = step.call(Call("ansible.legacy.slurp", {"src": key.path}, host=key.host))
-            content = base64.b64decode(read["content"]).decode()
-        args = {"ca_key": key.path, "ca_key_content": content, "passphrase": step.run.ca_passphrase or None}
-        call = Call("expired_certificates", {**args, "sign": texts, "known_cas": expired.known_cas(step.run)})
-        return dict(zip(texts, step.call(call)["signed"]))
+    content = step.vaulted_text(key.path) if key.is_vaulted else ""
+    if key.host:
+        content = base64.b64decode(step.call(Call(probes.read_file, path=key.path).on(key.host))["content"]).decode()
+    call = Call(
+        expired_certificates.sign,
+        texts=texts,
+        known_cas=expired.known_cas(step.run),
+        ca_key=key.path,
+        ca_key_content=content,
+        passphrase=step.run.ca_passphrase,
+    )
+    return dict(zip(texts, step.call(call)["signed"]))
 
 
-def _renewals(step: Step) -> Result:
+def _renewals(step: Step) -> dict[str, str]:
     """Returns the text of each renewed certificate, by the text of the expired certificate."""
     return dict(step.run.expired["renewals"]) if step.run.expired else {}
 
@@ -60,7 +66,7 @@ def prepare(step: Step) -> Result:
     step.require(check_disks_of(run, expired.members_to_restart(run)))
     paths = [f"{run.options['ca_dir']}/{name}.crt" for name in run.ca["certificates"] if run.desired["private_ca"]]
     step.when(paths, "the CA directory has certificates")
-    return step.call(Call("expired_certificates", {"paths": paths, "renewals": _renewals(step)}))
+    return step.call(Call(expired_certificates.install, paths=paths, renewals=_renewals(step)))
 
 
 @writes(EACH_HOST)
@@ -69,7 +75,7 @@ def install(step: Step) -> Result:
     renewed_files = expired.renewed_files(step.run, _renewals(step))
     paths = [renewed.file["path"] for renewed in renewed_files if renewed.host == step.host]
     step.when(paths, "this host has an expired certificate")
-    return step.call(Call("expired_certificates", {"paths": paths, "renewals": _renewals(step)}))
+    return step.call(Call(expired_certificates.install, paths=paths, renewals=_renewals(step)))
 
 
 @writes(EACH_HOST)
@@ -80,8 +86,8 @@ def start(step: Step) -> Result:
         expired.must_renew_before_plan(run) and expired.may_start(run), "the member has its data, and may be cut off"
     )
     if not expired.has_expired_ca(run):
-        return step.call(service_call(run, "started"))
-    step.call(service_call(run, "dependents_recorded"))
+        return step.call(Call(member_service.start, **unit_of(run)))
+    step.call(Call(member_service.record_dependents, service=run.options["service"]))
     # One job, so that an interrupted run leaves no member stopped. It ends only when the others have started too.
     step.command("systemctl", "restart", "--no-block", run.options["service"])
     return {}

@@ -6,9 +6,8 @@
 from __future__ import annotations
 
 from ...module_utils._core.role.run.pending import opens_firewall
-from .._action import Result
 from .._scope import EACH_HOST, writes
-from .._step import End, Step
+from .._step import End, Result, Step
 
 
 @writes(EACH_HOST)
@@ -31,7 +30,7 @@ def open_ports(step: Step, after_rehearsal: bool = False) -> Result:
 def ensure_ports(step: Step) -> list[str] | None:
     """Opens the member's ports if the step may write. Returns those that were not open, or None without a firewall."""
     has_firewalld = step.query("firewall-cmd", "--state", required=False)["rc"] == 0
-    has_ufw = "Status: active" in step.query("ufw", "status", required=False).get("stdout", "")
+    has_ufw = "Status: active" in step.query("ufw", "status", required=False)["stdout"]
     if not (has_firewalld or has_ufw):
         return None
     closed = []

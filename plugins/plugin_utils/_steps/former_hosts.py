@@ -5,11 +5,9 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible.errors import AnsibleError
 
-from ...module_utils._core.records.discovery import Data, Discovery
+from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.refusals.advice import PLAYBOOK, wording
 from ...module_utils._core.refusals.refusal import CA_LOST, UNTRUSTED_CERTIFICATE
 from ...module_utils._core.role.data import former_hosts
@@ -17,12 +15,14 @@ from ...module_utils._core.role.install import jobs
 from ...module_utils._core.role.protection.marker import marker_path
 from ...module_utils._core.role.run.group import query_host
 from ...module_utils._core.role.run.state import Run
+from ...module_utils._functions import host_cleanup, member_data
 from ...module_utils._functions.certificate_plan import plan_for_hosts
 from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.service.staged_files import previous_path, staged_path
-from .._action import Result
+from .._call import Call
+from .._host_discovery import discover
 from .._scope import LEAVING_HOST, writes
-from .._step import Call, End, Step
+from .._step import End, Result, Step
 from .change import data_paths
 
 _NOT_CLEANED: Result = {"host": "", "deleted": [], "remaining": []}
@@ -48,9 +48,9 @@ def _delete_secrets_and_timers(step: Step, run: Run) -> Result:
 
     The paths are taken from `run`, which may belong to another host.
     """
-    discovery = t.cast(Discovery, step.call(Call("member_discovery_info", {"service": run.options["service"]})))
+    discovery = discover(step.call, {"service": run.options["service"]})
     instance = former_hosts.own_instance(run, discovery)
-    data = step.call(Call("member_data", data_paths(run)))["data"]
+    data = step.call(Call(member_data.describe, **data_paths(run)))["data"]
     if not former_hosts.belongs_to_removed_member(run, step.host, instance, data):
         return _NOT_CLEANED
     tls_files, kept = former_hosts.tls_files(run, step.host, discovery)
@@ -68,13 +68,13 @@ def _delete_secrets_and_timers(step: Step, run: Run) -> Result:
         # An interrupted change has left copies of the keys.
         paths += [staged_path(path), previous_path(path)]
     paths += tls_files
-    result = step.call(Call("host_cleanup", {"units": units, "paths": paths, "kept": kept}))
+    result = step.call(Call(host_cleanup.clean_up, units=units, paths=paths, kept=kept))
     if run.check_mode and result["deleted"]:
         step.show(f"Would delete the role's secrets and timers on {step.host}.")
     return {"host": step.host, "deleted": result["deleted"], "remaining": result["remaining"]}
 
 
-def plan_certificates(run: Run, request: Data) -> Result:
+def plan_certificates(run: Run, request: Data) -> Data:
     """Returns the plan for the hosts' certificates, with new ones for hosts that may be returning former members.
 
     Those are the hosts whose old certificates alone prevent a plan. `former` in the result has the refusal for each,

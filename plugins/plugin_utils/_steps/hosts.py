@@ -8,8 +8,8 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.records.hosts import Observed
+from ...module_utils._core.records.requests import Inspection
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.identity.host_history import history_file
 from ...module_utils._core.role.identity.identity import ca_problems, host_problems, verify
@@ -23,27 +23,35 @@ from ...module_utils._core.role.run.group import first_host, needs_raft_files
 from ...module_utils._core.role.run.host_prerequisites import settings_warnings
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.role.tls import certificates, signing
+from ...module_utils._functions import host_info, member_change
 from .. import _leases
-from .._action import Result
+from .._call import Call
+from .._compat import Data
 from .._scope import EACH_HOST, reads, writes
-from .._step import Call, Step
+from .._step import Result, Step
 from . import change, former_hosts, identity, lease, protections
 from .jobs import check_calls as job_checks
 
 
-def brief_inspection_options(run: Run) -> Data:
-    """Returns the options of etcd_host_info that read the state of the member, its timers and its history."""
+def brief_inspection(run: Run) -> Inspection:
+    """Returns the arguments of an inspection that reads the state of the member, its timers and its history."""
     options = run.options
     desired = run.desired
+    timers = jobs.inspection_options(run)
     return {
-        **change.member_data_options(run),
+        "name": run.member_name,
+        "peer_urls": options["peer_urls"],
+        "data_dir": options["data_dir"],
+        "wal_dir": desired["custom_wal_dir"],
         "client_urls": options["client_urls"],
         "service": options["service"],
         "supervisor": desired["supervisor"] if desired["is_foreign"] else None,
         "program": desired["binary"],
         "expiry_files": desired["certificate_files"],
         "expires_within_days": options["renew_before_days"],
-        **jobs.inspection_options(run),
+        "backup_timer": timers["backup_timer"],
+        "backup_dir": timers["backup_dir"],
+        "jobs": timers["jobs"],
         "files": files.auxiliary_files(run),
         "directories": files.auxiliary_directories(run),
         "read": desired["bundle_files"][:1],
@@ -53,12 +61,12 @@ def brief_inspection_options(run: Run) -> Data:
     }
 
 
-def inspection_call(run: Run) -> Call:
-    """Returns the call of etcd_host_info that also compares settings, files and certificates with the inventory."""
+def full_inspection(run: Run) -> Inspection:
+    """Returns the arguments of an inspection that also compares settings, files and certificates with the inventory."""
     options = run.options
     desired = run.desired
-    args = {
-        **brief_inspection_options(run),
+    return {
+        **brief_inspection(run),
         "system_user": options["system_user"],
         "system_group": options["system_group"],
         "packages": desired["packages"],
@@ -74,48 +82,51 @@ def inspection_call(run: Run) -> Call:
         "certificates": certificates.required_certificates(run),
         "raft_files": needs_raft_files(run),
     }
-    return Call("etcd_host_info", args)
+
+
+def inspection_call(inspection: Inspection) -> Call[Result]:
+    return Call(host_info.describe_host, **inspection)
 
 
 def with_own_trust(run: Run, result: Result) -> Result:
-    """Returns a result of etcd_host_info. If the run has no CA keys, the host's CA bundles count as up to date."""
+    """Returns the result of an inspection. If the run has no CA keys, the host's CA bundles count as up to date."""
     if not signing.lacks_keys(run):
         return result
     observed = t.cast(Observed, result)
     return dict(signing.with_trust(observed, signing.installed_bundles(run, observed)))
 
 
-def _run_inspection(step: Step, call: Call) -> Result:
-    """Runs a call of etcd_host_info. If the run has locked any host against other runs, locks this host first."""
-    if _leases.hosts():
-        lease.take(step)
+def _run_inspection(step: Step, inspection: Inspection) -> Result:
+    """Inspects the host. If the run has locked any host against other runs, locks this host first."""
     if step.run.operation.diagnoses:
-        return inspect_with_evidence(step, call)
-    return step.call(call)
+        return inspect_with_evidence(step, inspection)
+    if _leases.hosts():
+        return lease.take_before(step, inspection_call(inspection))[0]
+    return step.call(inspection_call(inspection))
 
 
 @writes(EACH_HOST)
 def inspect(step: Step) -> Result:
     """Returns the complete state of the host, including how its settings and certificates differ from the inventory."""
-    return with_own_trust(step.run, _run_inspection(step, inspection_call(step.run)))
+    return with_own_trust(step.run, _run_inspection(step, full_inspection(step.run)))
 
 
 @writes(EACH_HOST)
 def inspect_briefly(step: Step) -> Result:
     """Returns the basic state of the host's member, for the playbooks that must work during an outage."""
-    return _run_inspection(step, Call("etcd_host_info", brief_inspection_options(step.run)))
+    return _run_inspection(step, brief_inspection(step.run))
 
 
 @writes(EACH_HOST)
 def inspect_installation(step: Step) -> Result:
     """Returns the state of the host's member and files. Does not check the certificates, which would need the CAs."""
     run = step.run
-    args = {
-        **brief_inspection_options(run),
+    inspection: Inspection = {
+        **brief_inspection(run),
         "settings_file": run.desired["settings_file"],
         "files": files.inspected_files(run),
     }
-    return _run_inspection(step, Call("etcd_host_info", args))
+    return _run_inspection(step, inspection)
 
 
 @writes(EACH_HOST)
@@ -143,7 +154,7 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     _identify_cluster(step)
     protections.check_timer(step)
     preparations = [] if is_prepared else pending.preparations(step.run)
-    checked: Result = {"preparations": preparations, "certificates": certificates.NO_CERTIFICATES, "differences": []}
+    checked: Data = {"preparations": preparations, "certificates": certificates.NO_CERTIFICATES, "differences": []}
     step.when(not preparations, "the hosts need no preparation", keep=checked)
     # The first host has read the CAs. The preflight refuses a group that another tool manages in part.
     if step.run.desired["manages_tls"] and step.run.of(first_host(step.run)).desired["manages_tls"]:
@@ -204,7 +215,7 @@ def _plan_certificates(step: Step) -> Result:
 def resume(step: Step) -> Result:
     """Finishes or rolls back a change of this host's files that an earlier run has left unfinished."""
     step.when(pending.needs_resuming(step.run), "a change was interrupted on this host")
-    return step.call(change.change_call(step, "absent"))
+    return step.call(Call(member_change.resolve, change=change.change_of(step)))
 
 
 @reads(EACH_HOST)
@@ -216,21 +227,21 @@ def select_address(step: Step) -> Result:
     for name in addresses.member_host_names(run):
         # A name that the host cannot resolve is reported when the members are queried.
         lookup = step.query("getent", "ahosts", name, required=False)
-        resolved[name] = [line.split()[0] for line in lookup.get("stdout_lines", ())]
+        resolved[name] = [line.split()[0] for line in lookup["stdout"].splitlines()]
     address = addresses.selected_address(run, resolved)
     if isinstance(address, Refusal):
         step.require([address])
     args = {"entry_point": run.operation.name, "unreachable": run.unreachable, "selected_address": address}
-    return step.call(Call("role_options", {**args, "check_mode": run.check_mode}))
+    return step.module("quorum.etcd.role_options", {**args, "check_mode": run.check_mode})
 
 
-def inspect_with_evidence(step: Step, call: Call) -> Result:
-    """Runs a call of etcd_host_info so that it also collects the evidence for a diagnosis.
+def inspect_with_evidence(step: Step, inspection: Inspection, host: str = "") -> Result:
+    """Inspects the step's host or another one, and also collects the evidence for a diagnosis.
 
     In the result, `requested` has the controller's time before and after the call.
     """
-    run = step.run.of(call.host or step.run.host)
-    args = {**configuration_files(run), **call.args, "evidence": evidence_request(run)}
+    run = step.run.of(host or step.run.host)
+    call = inspection_call({**configuration_files(run), **inspection, "evidence": evidence_request(run)})
     before = time.time()
-    result = step.call(call._replace(args=args))
+    result = step.call(call.on(host))
     return {**result, "requested": [before, time.time()]}

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._client.errors import PUBLIC_CODES, EtcdError
+from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.records.hosts import HistoryRecord
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.identity import host_history, identity
@@ -18,12 +19,15 @@ from ...module_utils._core.role.run.operations import Guard
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
 from ...module_utils._core.tls.trust import Chain
+from ...module_utils._functions import host_files
 from ...module_utils._functions.certificate_plan import read_chain
 from ...module_utils._operations.host.history import HISTORY
-from .._action import Result
+from .._call import Call
+from .._compat import Data
 from .._scope import QUERY_HOST, reads
-from .._step import Call, End, Step, without_failure
+from .._step import End, Result, Step, without_failure
 from . import protections
+from .cluster import status_call
 
 
 def parse_chain(host: str, file: str, text: str) -> Chain:
@@ -49,14 +53,14 @@ def require(step: Step, problems: t.Iterable[identity.Problem]) -> None:
 
 
 def warn_of_concerns(step: Step, result: Result) -> None:
-    """Shows a warning for each problem in `concerns` of a cluster module's result."""
+    """Shows a warning for each problem in `concerns` of a result."""
     for concern in result.get("concerns", ()):
         step.warn(concern["message"])
 
 
-def query(step: Step, call: Call) -> Result:
+def query(step: Step, call: Call[Result]) -> Data:
     """Makes a call that describes the cluster, and verifies that the intended cluster has responded."""
-    result = step.call(call._replace(required=False))
+    result = step.call(call.optional())
     require(step, identity.response_problems(step.run, result))
     if call.required and result.get("failed"):
         raise End(result)
@@ -76,21 +80,21 @@ def verify(step: Step, queries: bool = True) -> Result:
         return {}
     step.require(cluster_checks.check_reachable_hosts(run))
     require(step, identity.host_problems(run))
-    reviewed = {}
+    reviewed: Result = {}
     if run.operation.acts_without_plan:
         reviewed = protections.review_without_plan(step)
     # The rehearsal of an existing backup needs no cluster.
     if not queries or run.desired["backup"]["src"]:
         return reviewed
-    status = query(step, step.etcd("etcd_cluster_info", expires_within_days=0)._replace(required=False))
+    status = query(step, status_call(step.connection).optional())
     for finding in unresolved_findings(run, status, concerns_in(status)):
         step.warn(finding.text(context_of(run)))
     return {**status, **reviewed}
 
 
-def history_calls(run: Run, record: HistoryRecord | None) -> list[Call]:
+def history_calls(run: Run, record: HistoryRecord | None) -> list[Call[Result]]:
     """Returns the call that writes the record to the host's history file, or no call without a record."""
     if not record:
         return []
-    file = {"path": host_history.history_file(run), "content": HISTORY.encode(record)}
-    return [Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [file]})]
+    file: FileData = {"path": host_history.history_file(run), "content": HISTORY.encode(record)}
+    return [Call(host_files.ensure, directories=[{"path": STATE_DIR}], files=[file])]

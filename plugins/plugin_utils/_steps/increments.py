@@ -16,10 +16,11 @@ from ...module_utils._core.refusals import terms
 from ...module_utils._core.refusals.advice import advise, in_order
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import later_states, replay
-from .._action import Result
-from .._step import Call, Step
+from ...module_utils._functions import increments, transfers
+from ...module_utils._functions.member_logs import ArchivedData
+from .._call import Call
+from .._step import Step
 from . import later_writes, snapshot_files
-from .change import data_paths
 
 
 def collect_bundle(step: Step) -> Bundle | None:
@@ -66,20 +67,25 @@ def _collect_on_host(step: Step) -> Bundle | None:
     if not (has_increments and snapshot_files.path_on(run, host)):
         return None
     names = ("path", "size", "sha256", "cluster_id", "taken_at", "members")
-    request = {
-        "snapshot": {name: dict(run.snapshot["snapshot"])[name] for name in names},
-        "until": run.options["restore_until"],
-        "stops_at_target": replay.stops_at_target(run),
-    }
-    result = _stage_on_host(step, host, state="collected", request=request)
-    copy = snapshot_files.track_staged_file(step, host, result)
-    return result["archive"] and {"archive": result["archive"], "file": "", "copies": [copy]}
+    snapshot = {name: dict(run.snapshot["snapshot"])[name] for name in names}
+    with step.staging(host) as staging:
+        call = Call(
+            increments.collect,
+            snapshot=snapshot,
+            until=run.options["restore_until"],
+            stops_at_target=replay.stops_at_target(run),
+            staging=staging.path,
+        )
+        archive = step.call(call.on(host))["archive"]
+        if not archive:
+            return None
+        return {"archive": archive, "file": "", "copies": [snapshot_files.keep(host, staging)]}
 
 
-def provide_bundle(step: Step, bundle: Bundle | None, host: str) -> Result | None:
+def provide_bundle(step: Step, bundle: Bundle | None, host: str) -> ArchivedData | None:
     """Copies the file of archived WAL entries to the host, unless the host already has it.
 
-    Returns the option `archived` of member_replay, or None if there are no archived entries.
+    Returns its location and its last entry, or None if there are no archived entries.
     """
     if not (bundle and bundle["archive"]["count"]):
         return None
@@ -93,12 +99,11 @@ def _send_bundle(step: Step, bundle: Bundle, host: str) -> HostFile:
     """Copies the file of archived WAL entries to a host through the controller. Records and returns the new copy."""
     if not bundle["file"]:
         bundle["file"] = snapshot_files.fetch_file(step, bundle["copies"][0])
-    result = _stage_on_host(step, host, state="received", src=bundle["file"], sha256=bundle["archive"]["sha256"])
-    copy = snapshot_files.track_staged_file(step, host, result)
+    sha256 = bundle["archive"]["sha256"]
+    with step.staging(host) as staging:
+        snapshot_files.upload(step, host, bundle["file"], staging)
+        verification = Call(transfers.verify_copy, path=staging.path, sha256=sha256, label="the copy of the increments")
+        step.call(verification.on(host))
+        copy = snapshot_files.keep(host, staging)
     bundle["copies"].append(copy)
     return copy
-
-
-def _stage_on_host(step: Step, host: str, **args: object) -> Result:
-    """Runs member_replay so that its output stays in a temporary file on the host."""
-    return step.call(Call("member_replay", {**data_paths(step.run.of(host)), **args, "keep_staged": True}, host=host))

@@ -5,8 +5,11 @@
 
 from __future__ import annotations
 
+import os
 import posixpath
+from pathlib import Path
 
+from ...module_utils._core.records.requests import Release
 from ...module_utils._core.role.install import installation
 from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.group import lacks_binaries
@@ -17,11 +20,13 @@ from ...module_utils._core.role.run.host_prerequisites import (
     missing_binary,
     settings_warnings,
 )
+from ...module_utils._core.state.sizes import size_text
+from ...module_utils._functions import host_files, release_archive
 from .. import _leases
-from .._action import Result
+from .._call import Call
 from .._scope import CONTROLLER, EACH_HOST, writes
-from .._step import Call, End, Step
-from . import change, hosts, lease, packages
+from .._step import End, Result, Step
+from . import binaries, change, hosts, lease, packages
 
 
 @writes(CONTROLLER)
@@ -36,17 +41,38 @@ def download(step: Step) -> Result:
     if is_needed and not run.check_mode:
         releases = installation.release_downloads(run)
     step.when(releases, "a host needs an official release")
-    archives = [{**step.call(Call("release_archive", release)), "release": release} for release in releases]
-    return {"archives": archives}
+    return {"archives": [{**_download_release(step, release), "release": release} for release in releases]}
 
 
-def _unpack_archive(step: Step, **extra_args: object) -> list[str]:
-    """Unpacks the downloaded release on the host with member_binaries, and returns the list of its binaries."""
-    desired = step.run.desired
-    archive = installation.host_archive(step.run)
-    args = {"archive": archive["path"], "checksum": archive["checksum"], "staging_dir": desired["staging_dir"]}
-    result = step.call(Call("member_binaries", {**args, "version": desired["archive_version"] or None, **extra_args}))
-    return list(result["binaries"])
+def _download_release(step: Step, release: Release) -> Result:
+    """Downloads one archive to the controller, and shows the progress."""
+    algorithm, _colon, source = release["checksum"].partition(":")
+    dest = _absolute_location(release["dest"])
+    call = Call(
+        release_archive.download,
+        version=release["version"],
+        architecture=release["architecture"],
+        mirror=_absolute_location(release["mirror"]),
+        checksum=f"{algorithm}:{_absolute_location(source)}" if "/" in source else release["checksum"],
+        dest=dest,
+    )
+    # The play's proxy variables are those of the hosts.
+    step.task.environment = []
+
+    def describe() -> str:
+        size = sum(file.stat().st_size for file in Path(dest).glob(f".*{release_archive.PARTIAL_SUFFIX}"))
+        return f"Downloading etcd {release['version']}: {size_text(size)}"
+
+    # On macOS, a network call can crash Ansible's forked worker.
+    return step.collect(step.start_separately(call, describe))
+
+
+def _absolute_location(location: str) -> str:
+    """Returns a path as an absolute path, and a URL unchanged."""
+    if "://" in location:
+        return location
+    # A new process runs in the playbook's directory, not in the user's.
+    return os.path.abspath(os.path.expanduser(location))
 
 
 def _resume_installation(step: Step) -> None:
@@ -61,17 +87,20 @@ def _resume_installation(step: Step) -> None:
     step.remove(run.desired["staging_dir"])
 
 
-def _account_calls(step: Step, work: pending.Installation) -> list[Call]:
-    """Returns the call that creates the system account and any due directories, or no call if neither is needed."""
+def _account_and_directories(step: Step, work: pending.Installation) -> host_files.Requested | None:
+    """Returns the request for the system account and any due directories, or None if neither is needed."""
+    if not (work.create_account or work.create_directories):
+        return None
     options = step.run.options
     desired = step.run.desired
     home = posixpath.dirname(options["data_dir"])
-    args: Result = {"account": {"user": options["system_user"], "group": options["system_group"], "home": home}}
+    requested: host_files.Requested = {
+        "account": {"user": options["system_user"], "group": options["system_group"], "home": home}
+    }
     if work.create_directories:
-        args.update(directories=desired["directories"], files=[desired["unfinished_marker"]])
-    if work.create_account or work.create_directories:
-        return [Call("etcd_host_files", args)]
-    return []
+        requested["directories"] = desired["directories"]
+        requested["files"] = [desired["unfinished_marker"]]
+    return requested
 
 
 @writes(EACH_HOST)
@@ -86,7 +115,8 @@ def host(step: Step, with_directories: bool = True) -> Result:
     step.when(is_due, "this host lacks its account, directories or binaries", keep=run.observed)
     if work.resume:
         _resume_installation(step)
-    account_calls = _account_calls(step, work)
+    requested = _account_and_directories(step, work)
+    account_calls = [Call(host_files.ensure, **requested)] if requested else []
     if run.check_mode or not work.binaries:
         step.calls(*account_calls)
         return dict(run.observed)
@@ -96,9 +126,8 @@ def host(step: Step, with_directories: bool = True) -> Result:
         step.calls(*account_calls)
         packages.install(step)
     else:
-        host_files = account_calls[0].args if account_calls else None
-        _unpack_archive(step, dest=run.options["program_dir"], host_files=host_files)
-    observed = hosts.with_own_trust(run, step.call(hosts.inspection_call(run)))
+        binaries.unpack_archive(step, run.options["program_dir"], requested)
+    observed = hosts.with_own_trust(run, step.call(hosts.inspection_call(hosts.full_inspection(run))))
     # The version is known only now. A refusal still comes before any membership change.
     installed = run.updated(observed=observed)
     if source == "package":
@@ -121,11 +150,11 @@ def stage_version(step: Step) -> Result:
     unpacked: list[str] = []
     if pending.needs_download(run):
         _leases.update(step.host, staging_dir=run.desired["staging_dir"])
-        unpacked = _unpack_archive(step) if source == "archive" else _download_packages(step)
+        unpacked = binaries.unpack_archive(step) if source == "archive" else _download_packages(step)
     # A run may have been interrupted between the start of a staged binary and the installation of its package.
     if source == "package" and pending.has_target_version(run) and not run.check_mode:
         packages.install(step)
-    result = {}
+    result: Result = {}
     if pending.needs_staging(run):
         result = change.stage_files(step, unpacked)
     lease.renew(step)

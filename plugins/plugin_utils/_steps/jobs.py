@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from ...module_utils._core.backup.offsite import required_files
 from ...module_utils._core.deploy.authentication import ROOT
-from ...module_utils._core.records.desired import JobData
+from ...module_utils._core.records.connection import ConnectionOptions
+from ...module_utils._core.records.desired import DirectoryData, FileData, JobData
 from ...module_utils._core.refusals.failure import JOB_FAILED, Failure
 from ...module_utils._core.refusals.refusal import OFFSITE_UNUSABLE
 from ...module_utils._core.role.clients.root_password import PASSWORD_ERRORS
@@ -17,26 +18,30 @@ from ...module_utils._core.role.run.conditions import has_unverified_login
 from ...module_utils._core.role.run.pending import changes_version
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import BACKUP, METRICS
-from .._action import Result
+from ...module_utils._functions import commands, etcd_user, host_cleanup, host_files, member_backups, member_preflight
+from .._call import Call
+from .._compat import Data
 from .._scope import EACH_HOST, writes
-from .._step import Call, End, Step
+from .._step import End, Result, Step
 
 
-def check_calls(run: Run) -> list[Call]:
+def check_calls(run: Run) -> list[Call[Result]]:
     """Returns the calls that check the schedules, the recipients and the off-site command of the jobs to install."""
     due = jobs.to_install(run)
     options = run.options
-    calls = [Call("member_preflight", {"calendar": job["calendar"]}) for job in due if not job["interval"]]
+    calls: list[Call[Result]] = [
+        Call(member_preflight.check_schedule, calendar=job["calendar"]) for job in due if not job["interval"]
+    ]
     is_uploading = any(job["name"] == BACKUP for job in due) and options["backup_host_offsite_command"]
     offsite = _offsite_requirements(run) if is_uploading else None
     if is_uploading and (options["backup_recipients"] or offsite):
-        args = {"state": "checked", "recipients": options["backup_recipients"], "offsite": offsite, "host": run.host}
-        calls.append(Call("member_backups", args))
+        recipients = options["backup_recipients"]
+        calls.append(Call(member_backups.check_upload, host=run.host, recipients=recipients, offsite=offsite))
     return calls
 
 
-def _offsite_requirements(run: Run) -> Result | None:
-    """Returns the option `offsite` of member_backups, or None if the run does not test the off-site command."""
+def _offsite_requirements(run: Run) -> member_backups.Offsite | None:
+    """Returns what the off-site command needs on the host, or None if the run does not test it."""
     options = run.options
     if not jobs.is_applied(run, BACKUP) or OFFSITE_UNUSABLE in options["accept"]:
         return None
@@ -45,20 +50,22 @@ def _offsite_requirements(run: Run) -> Result | None:
     return {"files": files, "user": job["user"], "group": job["group"], "config_dir": options["config_dir"]}
 
 
-def _job_files_call(run: Run, job: JobData) -> Call:
+def _job_files_call(run: Run, job: JobData) -> Call[Result]:
     """Returns the call that writes a job's directories, program, units and configuration."""
     options = run.options
-    owner = {"owner": job["user"]}
-    directories = [
+    directories: list[DirectoryData] = [
         {"path": options["config_dir"], "group": options["system_group"]},
-        {"path": job["directory"], "group": job["group"], **owner, "mode": "0700"},
+        {"path": job["directory"], "group": job["group"], "owner": job["user"], "mode": "0700"},
     ]
     # An existing directory keeps the owner and mode that node_exporter needs.
     if job["name"] == METRICS and not run.observed["access"][options["textfile_dir"]]:
         directories.append({"path": options["textfile_dir"]})
-    files = [*jobs.public_files(run, job), {"path": job["config_file"], **owner, "mode": "0600"}]
+    files: list[FileData] = [
+        *jobs.public_files(run, job),
+        {"path": job["config_file"], "owner": job["user"], "mode": "0600"},
+    ]
     secrets = {job["config_file"]: jobs.config_text(run, job)}
-    return Call("etcd_host_files", {"directories": directories, "files": files, "secrets": secrets})
+    return Call(host_files.ensure, directories=directories, files=files, secrets=secrets)
 
 
 @writes(EACH_HOST)
@@ -74,27 +81,29 @@ def install(step: Step) -> Result:
     with_moved_textfile = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile_path(run))]
     removals = [removal_call(run, job) for job in with_moved_textfile]
     installations = [_job_files_call(run, job) for job in due]
-    step.calls(*remaining_checks, *removals, *installations)
+    starts = []
     if not run.check_mode:
         for job in due:
-            _enable_timer(step, job)
             action = "stop" if jobs.is_dormant(run, job) else "restart"
-            step.command("systemctl", action, f"{job['unit']}.timer")
+            starts += [_enabling_call(job), Call(commands.run, argv=["systemctl", action, f"{job['unit']}.timer"])]
+    step.calls(*remaining_checks, *removals, *installations, *starts)
     changes = {job["name"]: jobs.due_change(run, job) for job in due}
     return {"jobs": list(changes), "changes": changes, "time": run.observed["time"]}
 
 
 def verify_login(step: Step) -> None:
     """Fails if etcd rejects the root password that the scheduled jobs would use. Ignores other errors."""
-    args = {"name": ROOT, "previous_password": None, "wait_timeout": 0}
-    result = step.probe(step.etcd("etcd_user", **args)._replace(required=False))
+    connection: ConnectionOptions = {**step.connection, "previous_password": None}
+    result: Result = step.probe(
+        Call(etcd_user.manage_user, connection=connection, name=ROOT, wait_timeout=0).optional()
+    )
     if result.get("error", {}).get("code") in PASSWORD_ERRORS:
         raise End(result)
 
 
-def _enable_timer(step: Step, job: JobData) -> None:
-    """Enables the job's timer, deletes the links to it from any other unit, and reloads the unit files."""
-    step.command("systemctl", "reenable", f"{job['unit']}.timer")
+def _enabling_call(job: JobData) -> Call[Result]:
+    """Returns the call that enables the job's timer, deletes the links to it from any other unit, and reloads."""
+    return Call(commands.run, argv=["systemctl", "reenable", f"{job['unit']}.timer"])
 
 
 @writes(EACH_HOST)
@@ -105,22 +114,30 @@ def correct(step: Step) -> Result:
     return {"jobs": [job["name"] for job, _timer in jobs.to_correct(step.run)], "time": step.run.observed["time"]}
 
 
+def needs_correction(run: Run) -> bool:
+    return bool(jobs.to_correct(run) or _rehearsal_correction(run))
+
+
+def _rehearsal_correction(run: Run) -> Data | None:
+    return jobs.rehearsal_correction(run, bool(run.maybe_plan) and changes_version(run))
+
+
 def correct_installed(step: Step) -> None:
     """Corrects systemd timers that would start a stopped etcd, and the binary that tests scheduled backups.
 
     The jobs are edited in place, and keep their schedules and options.
     """
     for job, timer in jobs.to_correct(step.run):
-        step.call(Call("ansible.legacy.replace", jobs.timer_correction(job)))
+        step.module("ansible.builtin.replace", jobs.timer_correction(job))
         if timer["enabled"]:
-            _enable_timer(step, job)
+            step.call(_enabling_call(job))
         else:
             step.command("systemctl", "daemon-reload")
-    edit = jobs.rehearsal_correction(step.run, bool(step.run.maybe_plan) and changes_version(step.run))
+    edit = _rehearsal_correction(step.run)
     if edit:
         # The file has the root password.
         with step.secret():
-            step.call(Call("ansible.legacy.replace", edit))
+            step.module("ansible.builtin.replace", edit)
 
 
 @writes(EACH_HOST)
@@ -144,11 +161,11 @@ def _run_job(step: Step, job: JobData) -> str:
         return ""
     last_line = ("--lines", "1", "--output", "cat", "--no-pager")
     log = step.query("journalctl", "--identifier", job["unit"], *last_line, required=False)
-    return f"The test of the {job['title']} failed on {step.host}: {log.get('stdout') or result['stderr']}"
+    return f"The test of the {job['title']} failed on {step.host}: {log['stdout'] or result['stderr']}"
 
 
-def removal_call(run: Run, job: JobData) -> Call:
-    return Call("host_cleanup", jobs.removal_options(run, job))
+def removal_call(run: Run, job: JobData) -> Call[Result]:
+    return Call(host_cleanup.clean_up, **jobs.removal_options(run, job))
 
 
 @writes(EACH_HOST)

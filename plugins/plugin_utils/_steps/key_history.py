@@ -13,16 +13,17 @@ from ...module_utils._core.backup.snapshots import Snapshot
 from ...module_utils._core.records.keys import KeyHistoryData
 from ...module_utils._core.role.data import key_history
 from ...module_utils._core.role.data.restore_source import older_backups_text
+from ...module_utils._functions import member_keys
 from ...module_utils._operations.backup.backups import staging_file, store_snapshot, verify_fetched
 from ...module_utils._operations.backup.encrypted import store_encrypted
 from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.host import git_ignore
 from ...module_utils._operations.keys.history import search_history
 from .. import _plaintext
-from .._action import Result
+from .._call import Call
 from .._progress import progress
 from .._scope import QUERY_HOST, reads
-from .._step import Call, Step
+from .._step import Result, Step
 from . import protections, restore_source, snapshot_files
 
 
@@ -78,8 +79,12 @@ def _stored_snapshot(step: Step, directory: str) -> t.Iterator[tuple[str, str]]:
 def take_snapshot(step: Step, path: str) -> Snapshot:
     """Takes a snapshot on the step's host, which verifies it, and fetches it to the controller's `path`."""
     Path(path).touch(0o600)
-    call = step.etcd("member_keys", state="saved", dest=path, stall_timeout=step.run.options["stall_timeout"])
-    return verify_fetched(path, step.call(call)["snapshot"])
+    timeout = step.run.options["stall_timeout"]
+    with step.staging() as staging:
+        call = Call(member_keys.save, connection=step.connection, staging=staging.path, stall_timeout=timeout)
+        snapshot = step.call(call)["snapshot"]
+        staging.fetch(path, snapshot["size"])
+    return verify_fetched(path, snapshot)
 
 
 def search(step: Step) -> KeyHistoryData:
@@ -89,7 +94,7 @@ def search(step: Step) -> KeyHistoryData:
     revision = key_history.selected_revision(run)
     on_host = run.snapshot_contents["on_host"]
     if on_host:
-        args = {"state": "searched", "path": on_host["path"], "patterns": patterns, "revision": revision}
-        return t.cast(KeyHistoryData, step.call(Call("member_keys", args, host=on_host["host"]))["found"])
+        call = Call(member_keys.search, path=on_host["path"], patterns=patterns, revision=revision)
+        return step.call(call.on(on_host["host"]))["found"]
     with snapshot_files.on_controller(step) as file, progress(lambda: "Searching the history"):
         return search_history(file, patterns, revision)

@@ -12,16 +12,21 @@ from ...module_utils._core.backup.later_writes import KnownState, later_writes_r
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import later_states, restore_source
 from ...module_utils._core.role.run.state import Run
+from ...module_utils._functions import member_logs
 from ...module_utils._operations.archive.known_states import states_on_controller
-from .._action import Result
-from .._step import Call, Step
+from .._call import Call
+from .._step import Result, Step
 from .change import data_paths
 
 
-def describe_call(run: Run, *directories: str, **args: object) -> Call:
+def describe_call(
+    run: Run, *directories: str, with_earlier: bool = False, restores: member_logs.Restores | None = None
+) -> Call[Result]:
     """Returns the call that describes a host's WALs and database, and the backups in its own and other directories."""
     backup_dirs = list(filter(None, [run.options["backup_host_dir"], *directories]))
-    return Call("member_replay", {**data_paths(run), "backup_dirs": backup_dirs, **args})
+    return Call(
+        member_logs.describe, **data_paths(run), backup_dirs=backup_dirs, with_earlier=with_earlier, restores=restores
+    )
 
 
 def states_in(run: Run, described: Result) -> list[Result]:

@@ -9,7 +9,7 @@ import time
 import typing as t
 from urllib.parse import urlsplit
 
-from ...module_utils._core.refusals.advice import INTERIM_VARIABLE
+from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
 from ...module_utils._core.refusals.refusal import AMBIGUOUS_NAME
 from ...module_utils._core.role.install.files import first_start_file
@@ -18,56 +18,83 @@ from ...module_utils._core.role.run.group import other_host, query_host
 from ...module_utils._core.role.run.sequence import is_last_membership_change
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.versions import is_same_release
-from .._action import Result
+from ...module_utils._functions import (
+    etcd_downgrade,
+    etcd_gate,
+    etcd_member,
+    etcd_restart,
+    host_files,
+    host_info,
+    member_change,
+    member_service,
+    probes,
+)
+from .._call import Call
 from .._progress import INTERVAL_SECONDS, report
 from .._scope import EACH_HOST, MOVE_HOST, MOVE_OTHER_HOST, MOVE_QUERY_HOST, writes
-from .._step import Call, End, Step, without_failure
+from .._step import End, Result, Step, without_failure
 from . import change, discard, lease, packages
+from .cluster import waiting
 
 _REACH_SECONDS = 10
 _SNAPSHOT_RETRIES = 30
 
 
-def waiting_call(step: Step, module: str, **args: t.Any) -> Call:
-    """Returns a call of a cluster module with the user's `wait_timeout` and accepted refusal codes as defaults."""
-    options = step.run.options
-    return step.etcd(module, **{"accept": options["accept"], "wait_timeout": options["wait_timeout"], **args})
+class Unit(t.TypedDict):
+    service: str
+    manifest: str
+    data_dir: str
+    wait_timeout: float
 
 
-def gate_call(step: Step, state: str, name: str | None = None, accept: t.Sequence[str] = (), **args: t.Any) -> Call:
-    """Returns the call that waits until the member `name`, or else every member, is in `state`."""
-    # The role's own names are those of members, never of hosts.
-    return waiting_call(step, "etcd_gate", state=state, name=name, accept=[*accept, AMBIGUOUS_NAME], **args)
-
-
-def service_call(run: Run, state: str, **args: t.Any) -> Call:
-    """Returns the call that brings the member's unit or static pod to `state`."""
+def unit_of(run: Run) -> Unit:
+    """Returns the arguments with which a function controls the member's unit or static pod."""
     options = run.options
-    shared = {
+    return {
         "service": options["service"],
-        "manifest": run.desired["manifest"] or None,
+        "manifest": run.desired["manifest"],
         "data_dir": options["data_dir"],
+        "wait_timeout": options["wait_timeout"],
     }
-    return Call("member_service", {"state": state, **shared, "wait_timeout": options["wait_timeout"], **args})
 
 
-def stop_calls(run: Run, **args: t.Any) -> list[Call]:
+def gate_call(step: Step, state: str, name: str = "", accept: t.Sequence[str] = ()) -> Call[Result]:
+    """Returns the call that waits until the member `name`, or else every member, is in `state`."""
+    return Call(
+        etcd_gate.pass_gate,
+        connection=step.connection,
+        state=state,
+        name=name,
+        # The role's own names are those of members, never of hosts.
+        accept=[*accept, AMBIGUOUS_NAME],
+        wait_timeout=step.run.options["wait_timeout"],
+    )
+
+
+def stop_calls(run: Run, kill: bool = False) -> list[Call[Result]]:
     """Returns the call that stops the member, and for `remove` also disables it. Empty if there is no such service."""
     if not run.observed["service"]["known"]:
         return []
-    state = "disabled" if run.operation.removes_member else "stopped"
-    return [service_call(run, state, **args)]
+    return [Call(member_service.stop, **unit_of(run), kill=kill, disable=run.operation.removes_member)]
 
 
-def _start_call(step: Step, restart: str, **args: t.Any) -> Call:
-    """Returns the call that starts the member. `restart` says when member_change restarts a running one.
+def _start_call(
+    step: Step, restart: str, peer_urls: t.Sequence[str] = (), live_files: t.Sequence[FileData] = ()
+) -> Call[Result]:
+    """Returns the call that starts the member. `restart` says when a running one is restarted.
 
     The call does not wait until the member is ready: that needs quorum, and Ansible may not start all hosts at once.
     """
     if step.run.desired["is_foreign"]:
-        return service_call(step.run, "started")
-    listen_urls = step.run.options["listen_peer_urls"]
-    return change.change_call(step, "started", restart=restart, listen_urls=listen_urls, **args)
+        return Call(member_service.start, **unit_of(step.run))
+    return Call(
+        member_change.start,
+        change=change.change_of(step),
+        restart=restart,
+        listen_urls=step.run.options["listen_peer_urls"],
+        peer_urls=list(peer_urls),
+        live_files=list(live_files),
+    )
 
 
 @writes(EACH_HOST)
@@ -102,17 +129,17 @@ def restart_together(step: Step) -> Result:
     return step.call(_start_call(step, "if_changed"))
 
 
-def _reachability_calls(step: Step) -> list[Call]:
+def _reachability_calls(step: Step) -> list[Call[Result]]:
     """Returns the calls with which this host checks that it can reach members that the role has just started."""
     started = (member for member in step.run.everywhere if member.started and not member.desired["is_foreign"])
     return [
         _reachability_call(step, member)
         for member in started
-        if member.host != step.host and other_host(member) == step.host
+        if step.may_write and member.host != step.host and other_host(member) == step.host
     ]
 
 
-def _reachability_call(step: Step, run: Run) -> Call:
+def _reachability_call(step: Step, run: Run) -> Call[Result]:
     """Returns the call that waits until the step's host can connect to the peer port on the host of `run`."""
     options = run.options
     peer = urlsplit(options["peer_urls"][0])
@@ -123,8 +150,9 @@ def _reachability_call(step: Step, run: Run) -> Call:
         f"{client.port} from clients. For firewalld and ufw, set etcd_cluster_manage_firewall. If etcd has exited, see "
         f"journalctl --unit {options['service']}."
     )
-    args = {"host": peer.hostname, "port": peer.port, "timeout": _REACH_SECONDS, "msg": message}
-    return Call("ansible.legacy.wait_for", args)
+    return Call(
+        probes.await_port, host=peer.hostname or "", port=peer.port or 0, timeout=_REACH_SECONDS, message=message
+    )
 
 
 @writes(MOVE_OTHER_HOST)
@@ -154,7 +182,7 @@ def restart(step: Step) -> Result:
     """Restarts one member with its staged files. In a version change, also installs any new packages."""
     run = step.run
     if run.move["action"] == "take_snapshot":
-        return _take_raft_snapshot(step, _restart_call(step, change_record=None))
+        return _take_raft_snapshot(step, _restart_call(step, change_record=""))
     installs_packages = run.options.get("install_from") == "package" and pending.needs_download(run)
     # Staged binaries are started before their packages are installed, so that a rollback needs no old packages.
     is_staged = bool(run.change and run.desired["binary"] in run.change["staged"])
@@ -169,24 +197,24 @@ def restart(step: Step) -> Result:
     return result
 
 
-def _restart_call(step: Step, change_record: str | None) -> Call:
+def _restart_call(step: Step, change_record: str) -> Call[Result]:
     """Returns the call that restarts the member as soon as the cluster can spare it.
 
-    With `change_record`, the module activates the staged files of that change, and can roll them back.
+    With `change_record`, it activates the staged files of that change, and can roll them back.
     """
     run = step.run
-    args = {
-        "name": run.move["name"],
-        "service": run.options["service"],
-        "manifest": run.desired["manifest"] or None,
-        "data_dir": run.options["data_dir"] if run.desired["is_foreign"] else None,
-        "run_id": lease.run_id(step),
-        "change_record": change_record,
-        "accept": [*run.options["accept"], AMBIGUOUS_NAME],
+    return Call(
+        etcd_restart.restart_member,
+        **waiting(step, AMBIGUOUS_NAME),
+        name=run.move["name"],
+        service=run.options["service"],
+        manifest=run.desired["manifest"],
+        data_dir=run.options["data_dir"] if run.desired["is_foreign"] else "",
+        run_id=lease.run_id(step),
+        change_record=change_record,
         # A member with new peer URLs is awaited in the next move.
-        "wait_for_return": not run.move["has_new_peer_urls"],
-    }
-    return waiting_call(step, "etcd_restart", **args)
+        wait_for_return=not run.move["has_new_peer_urls"],
+    )
 
 
 def _verify_running_version(step: Step, version: str | None) -> None:
@@ -202,7 +230,7 @@ def _verify_running_version(step: Step, version: str | None) -> None:
     step.fail(Failure(VERIFICATION_FAILED, message, next_step))
 
 
-def _take_raft_snapshot(step: Step, restart_call: Call) -> Result:
+def _take_raft_snapshot(step: Step, restart_call: Call[Result]) -> Result:
     """Restarts the member so that it takes a Raft snapshot, and waits until that covers the planned WAL entry.
 
     etcd 3.6 and 3.7 panic on some WAL entries of older versions, but replay only those after the last snapshot.
@@ -211,13 +239,13 @@ def _take_raft_snapshot(step: Step, restart_call: Call) -> Result:
     snapshot = run.move["snapshot"]
     # The unit deletes this file when the member is ready, so the setting applies to one start even after a kill.
     setting = first_start_file(run, {"ETCD_SNAPSHOT_COUNT": snapshot["snapshot_count"]})
-    inspect_call = Call("etcd_host_info", {**change.member_data_options(run), "raft_files": True}, required=False)
-    _written, result, inspection = step.calls(Call("etcd_host_files", {"files": [setting]}), restart_call, inspect_call)
+    inspect_call = Call(host_info.describe_host, **change.member_data_options(run), raft_files=True).optional()
+    _written, result, inspection = step.calls(Call(host_files.ensure, files=[setting]), restart_call, inspect_call)
     for _attempt in range(_SNAPSHOT_RETRIES):
         if "host" in inspection and inspection["host"]["raft_files"]["snapshot_index"] >= snapshot["entry"]:
             return result
         time.sleep(1)
-        inspection = step.call(inspect_call)
+        (inspection,) = step.calls(inspect_call)
     message = (
         f"{run.member_name} was restarted but took no snapshot that covers WAL entry {snapshot['entry']}, which etcd "
         f"{run.desired['version']} cannot replay. No member was upgraded"
@@ -229,13 +257,14 @@ def _take_raft_snapshot(step: Step, restart_call: Call) -> Result:
 @writes(MOVE_QUERY_HOST)
 def enable_downgrade(step: Step) -> Result:
     """Enables the cluster's downgrade to the target version, and waits until every member is ready for it."""
-    args = {"release": step.run.desired["version"], "wait_timeout": step.run.options["wait_timeout"]}
-    return step.call(step.etcd("etcd_downgrade", **args))
-
-
-def _rejoin_call(run: Run, state: str, **args: t.Any) -> Call:
-    """Returns the call of member_service for one stage in rebuilding a member that another tool manages."""
-    return service_call(run, state, **change.data_paths(run), user=run.options["system_user"], **args)
+    run = step.run
+    call = Call(
+        etcd_downgrade.ensure_downgrade,
+        connection=step.connection,
+        release=run.desired["version"],
+        wait_timeout=run.options["wait_timeout"],
+    )
+    return step.call(call)
 
 
 @writes(MOVE_HOST)
@@ -245,7 +274,7 @@ def fence(step: Step) -> Result:
     Without a WAL, that tool's settings could bootstrap a cluster as soon as the member is removed.
     """
     discard.keep(step)
-    return step.call(_rejoin_call(step.run, "fenced"))
+    return step.call(Call(member_service.fence, **change.data_paths(step.run), user=step.run.options["system_user"]))
 
 
 @writes(MOVE_QUERY_HOST)
@@ -253,9 +282,15 @@ def add(step: Step) -> Result:
     """Adds a member to the cluster. The result has its initial cluster, from the live member list."""
     run = step.run
     move = run.move
-    args = {"name": move["name"], "peer_urls": move["peer_urls"], "release": run.of(move["host"]).observed["version"]}
-    # The plan has already checked the members' WALs.
-    return step.call(waiting_call(step, "etcd_member", **args, accept=[*run.options["accept"], "raft_files_unread"]))
+    call = Call(
+        etcd_member.ensure_member,
+        # The plan has already checked the members' WALs.
+        **waiting(step, "raft_files_unread"),
+        name=move["name"],
+        peer_urls=move["peer_urls"],
+        release=run.of(move["host"]).observed["version"] or "",
+    )
+    return step.call(call)
 
 
 @writes(MOVE_HOST)
@@ -264,8 +299,15 @@ def join(step: Step) -> Result:
     run = step.run
     added = run.joining
     if run.desired["is_foreign"]:
-        identity = {"member_id": f"0x{added['member']['id']}", "cluster_id": f"0x{added['cluster_id']}"}
-        return step.call(_rejoin_call(run, "joined", **identity))
+        call = Call(
+            member_service.join,
+            **unit_of(run),
+            wal_dir=run.desired["custom_wal_dir"],
+            user=run.options["system_user"],
+            member_id=f"0x{added['member']['id']}",
+            cluster_id=f"0x{added['cluster_id']}",
+        )
+        return step.call(call)
     return step.call(_start_call(step, "always", live_files=[first_start_file(run, added["environment"])]))
 
 
@@ -274,7 +316,9 @@ def await_voter(step: Step) -> Result:
     """Waits until a voting member is healthy after its first start."""
     move = step.run.move
     return step.call(
-        waiting_call(step, "etcd_member", state="promoted", name=move["name"], peer_urls=move["peer_urls"])
+        Call(
+            etcd_member.ensure_member, **waiting(step), state="promoted", name=move["name"], peer_urls=move["peer_urls"]
+        )
     )
 
 
@@ -282,16 +326,24 @@ def await_voter(step: Step) -> Result:
 def promote(step: Step) -> Result:
     """Promotes a learner once it has caught up, and shows its progress meanwhile.
 
-    Waits in short attempts while the learner advances. The last attempt gets the remaining time, so that the module can
+    Waits in short attempts while the learner advances. The last attempt gets the remaining time, so that it can
     detect a stall.
     """
     move = step.run.move
     options = step.run.options
     began = time.monotonic()
 
-    def promotion_call(seconds: float) -> Call:
-        args = {"name": move["name"], "peer_urls": move["peer_urls"], "stall_timeout": options["stall_timeout"]}
-        return waiting_call(step, "etcd_member", state="promoted", wait_timeout=seconds, **args)
+    def promotion_call(seconds: float) -> Call[Result]:
+        return Call(
+            etcd_member.ensure_member,
+            connection=step.connection,
+            state="promoted",
+            name=move["name"],
+            peer_urls=move["peer_urls"],
+            accept=options["accept"],
+            wait_timeout=seconds,
+            stall_timeout=options["stall_timeout"],
+        )
 
     def seconds_left() -> float:
         return float(options["wait_timeout"] - (time.monotonic() - began))
@@ -302,7 +354,7 @@ def promote(step: Step) -> Result:
     # A position that occurs twice means that the learner no longer advances.
     while seconds_left() > 2 * INTERVAL_SECONDS and len(positions) == len(set(positions)):
         attempt_began = time.monotonic()
-        result = step.call(promotion_call(INTERVAL_SECONDS)._replace(required=False))
+        result = step.call(promotion_call(INTERVAL_SECONDS).optional())
         if not result.get("failed") or time.monotonic() - attempt_began < INTERVAL_SECONDS:
             return result
         refusal = result.get("refusal", {})
@@ -336,10 +388,15 @@ def stop(step: Step) -> Result:
 
 @writes(MOVE_QUERY_HOST)
 def remove(step: Step) -> Result:
-    """Removes a member from the cluster, and tells the module if further membership changes follow."""
-    variables = {} if is_last_membership_change(step.run) else {INTERIM_VARIABLE: "1"}
-    with step.environment(**variables):
-        return step.call(waiting_call(step, "etcd_member", member_id=f"0x{step.run.move['id']}", state="absent"))
+    """Removes a member from the cluster."""
+    call = Call(
+        etcd_member.ensure_member,
+        **waiting(step),
+        state="absent",
+        member_id=f"0x{step.run.move['id']}",
+        is_interim=not is_last_membership_change(step.run),
+    )
+    return step.call(call)
 
 
 @writes(MOVE_HOST)
@@ -349,7 +406,7 @@ def wipe(step: Step) -> Result:
     calls = stop_calls(run)
     if not run.desired["is_foreign"]:
         # A configured host that has neither data nor the marker has lost its data.
-        calls.append(Call("etcd_host_files", {"files": [run.desired["unfinished_marker"]]}))
+        calls.append(Call(host_files.ensure, files=[run.desired["unfinished_marker"]]))
     step.calls(*calls)
     discard.keep(step)
     return {"deleted": step.remove(*run.desired["data_paths"])}
@@ -359,8 +416,10 @@ def wipe(step: Step) -> Result:
 def update_peer_urls(step: Step) -> Result:
     """Registers a member's new peer URLs with the cluster."""
     move = step.run.move
-    call = waiting_call(step, "etcd_member", member_id=f"0x{move['id']}", peer_urls=move["peer_urls"])
-    result = step.call(call._replace(required=False))
+    call: Call[Result] = Call(
+        etcd_member.ensure_member, **waiting(step), member_id=f"0x{move['id']}", peer_urls=move["peer_urls"]
+    )
+    result = step.call(call.optional())
     is_unreachable = result.get("refusal", {}).get("code") == "peer_url_unreachable"
     # If the restarted member is unreachable at its new URLs, the next task rolls it back.
     if result.get("failed") and not (move["is_restarted"] and is_unreachable):
@@ -375,6 +434,8 @@ def commit_peer_urls(step: Step) -> Result:
     update = step.run.update
     step.when(move["is_restarted"], "the member was restarted with its new peer URLs")
     if "refusal" in update:
-        return step.call(change.change_call(step, "rolled_back", cause=update["msg"].strip(".")))
+        return step.call(Call(member_change.roll_back, change=change.change_of(step), cause=update["msg"].strip(".")))
     # Once the cluster has the new peer URLs, the previous files must not be restored.
-    return step.calls(gate_call(step, "running", move["name"]), change.change_call(step, "committed"))[-1]
+    return step.calls(
+        gate_call(step, "running", move["name"]), Call(member_change.commit, change=change.change_of(step))
+    )[-1]

@@ -5,12 +5,16 @@
 
 from __future__ import annotations
 
+from ...module_utils._core.records.desired import DirectoryData, FileData
 from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.existing.neighbors import package_unit
 from ...module_utils._core.role.install.installation import hold_command
 from ...module_utils._core.role.run.host_prerequisites import check_binary_version, check_disk_space, download_failure
-from .._step import Call, Step
+from ...module_utils._functions import host_files, host_info
+from .._call import Call
+from .._compat import Data
+from .._step import Step
 from . import change
 
 # After any installation, needrestart may restart every service that has an outdated binary or library.
@@ -24,18 +28,18 @@ def _package_manager(step: Step) -> str:
     """Returns the name of the host's package manager. Gathers that fact if the play has not."""
     if "pkg_mgr" in step.variables.get("ansible_facts", {}):
         return str(step.variables["ansible_facts"]["pkg_mgr"])
-    result = step.call(Call("ansible.legacy.setup", {"gather_subset": ["!all", "!min", "pkg_mgr"]}))
+    result = step.module("ansible.builtin.setup", {"gather_subset": ["!all", "!min", "pkg_mgr"]})
     return str(result["ansible_facts"]["ansible_pkg_mgr"])
 
 
-def _apt_install_call(step: Step, **args: object) -> Call:
+def _apt_arguments(step: Step) -> Data:
     options = step.run.options
     wanted = {"name": options["packages"], "state": "present", "install_recommends": False}
     allowed = {
         "allow_change_held_packages": options["hold_packages"],
         "allow_downgrade": step.run.operation.downgrades,
     }
-    return Call("ansible.legacy.apt", {**wanted, **allowed, **args})
+    return {**wanted, **allowed}
 
 
 def hold(step: Step) -> None:
@@ -48,7 +52,7 @@ def hold(step: Step) -> None:
     step.changed |= result["rc"] == 0
     if result["rc"]:
         step.warn(
-            f"{' '.join(command)} failed on {step.host}: {result.get('stderr') or result['msg']} Exclude the packages "
+            f"{' '.join(command)} failed on {step.host}: {result['stderr'] or result['msg']} Exclude the packages "
             "from unattended upgrades yourself."
         )
 
@@ -60,31 +64,29 @@ def install(step: Step) -> None:
     neighbor = package_unit(run)
     # The package must not start a member with its own settings. The role's unit replaces the mask if it has this name.
     if not neighbor and (run.options["service"] != "etcd" or not run.observed["service"]["known"]):
-        step.call(Call("ansible.legacy.systemd_service", {"name": "etcd.service", "masked": True}))
+        step.module("ansible.builtin.systemd_service", {"name": "etcd.service", "masked": True})
     # The command fails if there is no hold to release.
     if run.desired["release_command"] and run.observed["version"]:
         step.command(*run.desired["release_command"], required=False)
     if manager == "apt":
+        cache = {"update_cache": True, "cache_valid_time": _APT_CACHE_SECONDS}
         with step.environment(**_NO_NEEDRESTART):
-            call = _apt_install_call(
-                step, update_cache=True, cache_valid_time=_APT_CACHE_SECONDS, policy_rc_d=_ACTION_FORBIDDEN
-            )
-            step.call(call)
+            step.module("ansible.builtin.apt", {**_apt_arguments(step), **cache, "policy_rc_d": _ACTION_FORBIDDEN})
     else:
         args = {"name": run.options["packages"], "state": "present", "use": manager}
         # rpm has no policy-rc.d. With this variable, systemctl ignores a script's request to start or stop a unit.
         with step.environment(SYSTEMD_OFFLINE="1", **_NO_NEEDRESTART):
-            step.call(Call("ansible.legacy.package", args))
+            step.module("ansible.builtin.package", args)
     # A first installation enables the unit of that name.
     if neighbor and not neighbor["enabled"]:
-        step.call(Call("ansible.legacy.systemd_service", {"name": "etcd.service", "enabled": False}))
+        step.module("ansible.builtin.systemd_service", {"name": "etcd.service", "enabled": False})
     # apt releases the hold on a package that it changes.
     hold(step)
 
 
 def _version_problems(step: Step, binary: str) -> list[Refusal]:
     """Returns a refusal if the binary on the host is not the requested etcd version, or else an empty list."""
-    inspection = step.call(Call("etcd_host_info", {**change.member_data_options(step.run), "program": binary}))
+    inspection = step.call(Call(host_info.describe_host, **change.member_data_options(step.run), program=binary))
     return list(check_binary_version(step.run, binary, inspection["version"]))
 
 
@@ -103,13 +105,16 @@ def download(step: Step) -> list[str]:
     run = step.run
     desired = run.desired
     step.remove(desired["staging_dir"])
-    directories = [{"path": desired["staging_dir"], "mode": "0700"}]
+    directories: list[DirectoryData] = [{"path": desired["staging_dir"], "mode": "0700"}]
     directories += [{"path": desired["packages_dir"]}, {"path": desired["unpacked_dir"]}]
-    config = {"path": desired["apt_config"], "content": f'Dir::Cache::archives "{desired["packages_dir"]}/";\n'}
-    step.call(Call("etcd_host_files", {"directories": directories, "files": [config]}))
+    config: FileData = {
+        "path": desired["apt_config"],
+        "content": f'Dir::Cache::archives "{desired["packages_dir"]}/";\n',
+    }
+    step.call(Call(host_files.ensure, directories=directories, files=[config]))
     # The module may install its own dependencies.
     with step.environment(**_NO_NEEDRESTART):
-        step.call(Call("ansible.legacy.apt", {"update_cache": True}))
+        step.module("ansible.builtin.apt", {"update_cache": True})
     flags = ["--download-only", "--yes", "--no-install-recommends", "install"]
     if run.options["hold_packages"]:
         flags.append("--allow-change-held-packages")
@@ -118,7 +123,7 @@ def download(step: Step) -> list[str]:
     with step.environment(APT_CONFIG=desired["apt_config"], DEBIAN_FRONTEND="noninteractive"):
         step.command("apt-get", *flags, *run.options["packages"])
     # apt-get ignores pins for an explicit version, but the apt module obeys them.
-    step.call(_apt_install_call(step)._replace(check_mode=True))
+    step.module("ansible.builtin.apt", _apt_arguments(step), check_mode=True)
     binaries = _unpack(step)
     # apt does not copy packages from a local source. Their version is checked after the installation.
     if desired["binary"][1:] in binaries:
@@ -131,9 +136,9 @@ def _unpack(step: Step) -> list[str]:
     directory = step.run.options["program_dir"]
     target = step.run.desired["unpacked_dir"]
     find_packages = ("find", step.run.desired["packages_dir"], "-name", "*.deb")
-    sizes = step.query(*find_packages, "-exec", "dpkg-deb", "--field", "{}", "Installed-Size", ";")["stdout_lines"]
+    sizes = step.query(*find_packages, "-exec", "dpkg-deb", "--field", "{}", "Installed-Size", ";")["stdout"]
     # A running member may write to the same disk, and would fail if it filled up. dpkg-deb reports KiB.
-    needed = sum(1024 * int(line) for line in sizes if line)
+    needed = sum(1024 * int(line) for line in sizes.split())
     step.require(check_disk_space(step.run, directory, needed, step.free_bytes(directory)))
     # find succeeds even if dpkg-deb fails, so it prints the packages that failed.
     failed = step.command(*find_packages, "!", "-exec", "dpkg-deb", "--extract", "{}", target, ";", "-print")
@@ -141,7 +146,7 @@ def _unpack(step: Step) -> list[str]:
         cause = failed["stderr"] or f"Cannot unpack {failed['stdout']}."
         step.refuse(download_failure(step.run, cause, step.free_bytes(directory)))
     programs = ("-type", "f", "-executable", "!", "-path", f"{target}/etc/*")
-    return list(step.query("find", target, *programs, "-printf", "%P\\n")["stdout_lines"])
+    return step.query("find", target, *programs, "-printf", "%P\\n")["stdout"].splitlines()
 
 
 def install_downloaded(step: Step) -> None:

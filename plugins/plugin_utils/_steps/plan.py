@@ -8,7 +8,6 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ...filter.restore_token import restore_token
 from ...module_utils._core.backup import leases
 from ...module_utils._core.records.disposal import Disposal
 from ...module_utils._core.records.steps import Planned
@@ -17,6 +16,7 @@ from ...module_utils._core.role.clients.clients import client_accounts, unreacha
 from ...module_utils._core.role.clients.root_password import limited_password_change_refusal
 from ...module_utils._core.role.data import disposal, former_hosts, later_states, quota, restoration, revision
 from ...module_utils._core.role.data.new_origin import new_origin
+from ...module_utils._core.role.data.restore_token import restore_token
 from ...module_utils._core.role.protection.encryption import backs_up_before_moves
 from ...module_utils._core.role.report import differences
 from ...module_utils._core.role.run import conditions
@@ -29,12 +29,16 @@ from ...module_utils._core.rollout.limit import needs_all_hosts
 from ...module_utils._core.state.model import hex_id
 from ...module_utils._core.state.peer_urls import normalise
 from ...module_utils._formats.raft.bootstrap_files import BUMP, restored_cluster
+from ...module_utils._functions import cluster_plan, etcd_certificate_check, etcd_downgrade
 from ...module_utils._operations.backup.past_revisions import past_revisions
-from .._action import Result
+from .._call import Call
+from .._compat import Data
+from .._play import strategy_problems
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
-from .._step import Call, End, Step
+from .._step import End, Result, Step
 from . import clients, discard, drift, identity, protections, restore_plan, root_password
 from .change import handshakes_call
+from .cluster import waiting
 
 # The conditions of later tasks if the cluster cannot be queried for a plan.
 _CUT_OFF = {"is_cut_off": True, "needs_review": False, "needs_completion": False}
@@ -88,13 +92,13 @@ def _plan_data_losses(step: Step, run: Run) -> Result:
     return {"disposal": planned, "min_lease_ttl": min_lease_ttl, "text": run.plan["text"] + text}
 
 
-def _request_plan(step: Step) -> Result:
-    """Returns the plan from etcd_cluster_plan. For a restore, also checks the snapshot."""
+def _request_plan(step: Step) -> Data:
+    """Returns the plan for the cluster. For a restore, also checks the snapshot."""
     run = step.run
-    options = run.options
-    args = {"restore_token": cluster_token(run), "accept": options["accept"], "wait_timeout": options["wait_timeout"]}
+    step.require(strategy_problems(step.task))
+    call = Call(cluster_plan.plan_deployment, **waiting(step), **plan_request(run), restore_token=cluster_token(run))
     try:
-        plan = identity.query(step, step.etcd("etcd_cluster_plan", **plan_request(run), **args))
+        plan = identity.query(step, call)
     except End as end:
         # The user needs a comparison with the snapshot to decide whether to replace the data.
         if (end.result.get("refusal") or {}).get("code") == WOULD_REPLACE_DATA and run.operation.restores:
@@ -196,7 +200,7 @@ def check_host_certificates(step: Step) -> Result:
     is_due = run.desired["host_certificates"] and run.plan["plan"]
     step.when(is_due, "the plan has moves, and something else maintains this host's certificates")
     checks = host_file_checks(run)
-    calls = [Call("etcd_certificate_check", {"certificates": checks["certificates"]})]
+    calls: list[Call[Result]] = [Call(etcd_certificate_check.check_certificates, certificates=checks["certificates"])]
     if checks["handshakes"][0]["accepted_by"]:
         calls.append(handshakes_call(run, checks["handshakes"]))
     step.calls(*calls)
@@ -233,7 +237,7 @@ def _access_changes(step: Step) -> Result:
         is_wanted = run.root_password or client_accounts(run)
         reason = "the cluster has no quorum" if is_wanted else ""
         return {"differences": [], "unknown": reason}
-    # The checks of the plan have run the same modules.
+    # The checks of the plan have run the same calls.
     may_differ = plan["changed"] or (run.client_plan and run.client_plan["changed"])
     if may_differ:
         return drift.access_differences(step)
@@ -251,8 +255,14 @@ def verify_version(step: Step) -> Result:
             step.fail(unfinished_plan(f"\n{plan['text']}"))
     # Even if no member changed: an earlier run may have been interrupted here.
     if run.operation.downgrades and not run.check_mode:
-        args = {"release": run.desired["version"], "wait_timeout": run.options["wait_timeout"]}
-        step.call(step.etcd("etcd_downgrade", state="finished", **args))
+        call = Call(
+            etcd_downgrade.ensure_downgrade,
+            connection=step.connection,
+            state="finished",
+            release=run.desired["version"],
+            wait_timeout=run.options["wait_timeout"],
+        )
+        step.call(call)
     if not plan["changed"]:
         step.show(plan["text"])
     return dict(plan)

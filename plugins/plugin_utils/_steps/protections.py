@@ -14,11 +14,12 @@ from ...module_utils._core.role.protection import encryption, removals
 from ...module_utils._core.role.protection.marker import ABSENT, marker_file
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import BACKUP, STATE_DIR
+from ...module_utils._functions import host_files
 from ...module_utils._operations.backup import catalog
 from ...module_utils._operations.host import git_ignore
-from .._action import Result
+from .._call import Call
 from .._scope import EACH_HOST, writes
-from .._step import Call, Step
+from .._step import Result, Step
 
 
 def require_recipients(step: Step, run: Run, upload_refusals: t.Iterable[Refusal] = ()) -> None:
@@ -90,11 +91,11 @@ def due_marker_state(run: Run) -> str:
     return encryption.due_state(run, catalog.build_listing)
 
 
-def marker_calls(run: Run, state: str) -> list[Call]:
+def marker_calls(run: Run, state: str) -> list[Call[Result]]:
     """Returns the call that records on the host that backup encryption is ON or OFF, or no call for ABSENT."""
     if state == ABSENT:
         return []
-    return [Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [marker_file(run, state)]})]
+    return [Call(host_files.ensure, directories=[{"path": STATE_DIR}], files=[marker_file(run, state)])]
 
 
 @writes(EACH_HOST)
@@ -106,7 +107,7 @@ def record_encryption(step: Step) -> Result:
     calls = marker_calls(run, due_marker_state(run))
     step.when(calls, "encryption begins or ends")
     # A backup must also work without root, and on a full or read-only disk.
-    result = step.call(calls[0]._replace(required=False))
+    result = step.call(calls[0].optional())
     if result.get("failed"):
         step.warn(f"Cannot record on {run.host} whether backups are encrypted: {result.get('msg')}")
     return {}

@@ -13,9 +13,9 @@ from ...module_utils._core.records.cluster import MemberData
 from ...module_utils._core.role.run import play, reachability
 from ...module_utils._core.role.run.group import connection
 from ...module_utils._core.role.run.state import Run, unique
-from .._action import Result
 from .._scope import CONTROLLER, reads
-from .._step import Call, Step
+from .._step import Result, Step
+from .cluster import status_call
 
 
 def require_reachable(step: Step, errors: t.Mapping[str, str]) -> None:
@@ -44,7 +44,7 @@ def _connection_error(step: Step, host: str) -> str | None:
     # A failure of `become` can look like that of the connection.
     step.task.become = False
     try:
-        step.probe(Call("ansible.legacy.ping", {}, required=False, host=host))
+        step.module("ansible.builtin.ping", {}, required=False, host=host)
     except AnsibleConnectionFailure as error:
         return str(error)
     except AnsibleError:
@@ -69,8 +69,8 @@ def _query_members(step: Step) -> list[MemberData]:
         urls += [*host_run.options["endpoints"], *host_run.options["client_urls"]]
     urls = unique(urls)
     for host_run in hosts:
-        args = {**connection(host_run, host_run.host), "endpoints": urls, "expires_within_days": 0}
-        status = step.call(Call("etcd_cluster_info", args, required=False, host=host_run.host))
+        call = status_call({**connection(host_run, host_run.host), "endpoints": urls})
+        status = step.call(call.optional().on(host_run.host))
         if status.get("members"):
             return list(status["members"])
     return []

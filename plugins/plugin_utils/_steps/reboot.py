@@ -9,21 +9,22 @@ from ...module_utils._core.refusals.failure import RESTART_FAILED, Failure
 from ...module_utils._core.role.existing.neighbors import running_units
 from ...module_utils._core.role.existing.startable import check_disks_of
 from ...module_utils._core.role.run.pending import has_dependents
-from .._action import Result
+from ...module_utils._functions import member_service
+from .._call import Call
 from .._scope import MOVE_HOST, writes
-from .._step import Call, Step
+from .._step import Result, Step
 from . import lease
-from .hosts import brief_inspection_options
-from .members import gate_call, service_call
+from .hosts import brief_inspection, inspection_call
+from .members import gate_call, unit_of
 
 
-def _await_stoppable_call(step: Step) -> Call:
+def _await_stoppable_call(step: Step) -> Call[Result]:
     return gate_call(step, "stoppable", step.run.member_name, accept=step.run.options["accept"])
 
 
 def _require_disks(step: Step) -> None:
     """Refuses to stop a member whose disk has filled up or failed since the plan, which may be several reboots old."""
-    observed = step.call(Call("etcd_host_info", brief_inspection_options(step.run)))
+    observed = step.call(inspection_call(brief_inspection(step.run)))
     step.require(check_disks_of(step.run.updated(observed=observed), [step.run.member_name]))
 
 
@@ -44,7 +45,7 @@ def before(step: Step) -> Result:
     _require_disks(step)
     calls = [_await_stoppable_call(step)]
     if has_dependents(step.run):
-        calls.append(service_call(step.run, "dependents_recorded"))
+        calls.append(Call(member_service.record_dependents, service=step.run.options["service"]))
     return step.calls(*calls)[0]
 
 
@@ -54,12 +55,18 @@ def after(step: Step) -> Result:
     run = step.run
     # The reboot has cleared the lease.
     lease.renew(step, force=True)
-    calls = []
+    calls: list[Call[Result]] = []
     if run.desired["unit"] and not run.observed["service"]["enabled"]:
-        calls.append(service_call(run, "started"))
-    calls.append(gate_call(step, "running", run.member_name, stall_timeout=run.options["stall_timeout"]))
+        calls.append(Call(member_service.start, **unit_of(run)))
+    calls.append(gate_call(step, "running", run.member_name).with_args(stall_timeout=run.options["stall_timeout"]))
     if has_dependents(run):
-        calls.append(service_call(run, "dependents_started"))
+        calls.append(
+            Call(
+                member_service.start_dependents,
+                service=run.options["service"],
+                wait_timeout=run.options["wait_timeout"],
+            )
+        )
     step.calls(*calls)
     for unit in running_units(run):
         # This joins the start at boot, and waits until the unit is ready.

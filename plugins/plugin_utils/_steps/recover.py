@@ -17,6 +17,7 @@ from ...module_utils._core.role.run import conditions, host_prerequisites
 from ...module_utils._core.role.run.names import check_survivor_name
 from ...module_utils._core.role.run.requests import recovery_hosts
 from ...module_utils._core.role.run.state import Run
+from ...module_utils._functions import etcd_data_dir_info, recovery_plan
 from ...module_utils._operations.backup import snapshot_records
 from ...module_utils._operations.backup.encrypted import store_encrypted
 from ...module_utils._operations.backup.verification import path_error, read_snapshot
@@ -24,18 +25,21 @@ from ...module_utils._operations.data.member_data import stored_key_count
 from ...module_utils._operations.host import git_ignore
 from ...module_utils._operations.restore.contents import read_contents
 from .. import _plaintext
-from .._action import Result
+from .._backup import Storage
+from .._call import Call
+from .._play import strategy_problems
 from .._scope import EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
-from .._step import Call, Step
-from . import discard, members, protections, restore_plan
+from .._step import Result, Step
+from . import backup, discard, members, protections, restore_plan
 from .change import data_paths
+from .cluster import status_call
 from .restore import require_space
 
 
-def read_data_dir_call(run: Run) -> Call:
+def read_data_dir_call(run: Run) -> Call[Result]:
     """Returns the call that reads the member's data directory, including all keys."""
     # All keys are read, because a member with one damaged page cannot return.
-    return Call("etcd_data_dir_info", {**data_paths(run), "count_keys": True})
+    return Call(etcd_data_dir_info.describe_data_dir, **data_paths(run), count_keys=True)
 
 
 @reads(EACH_HOST)
@@ -53,17 +57,20 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
     run = step.run
     options = run.options
     step.require(check_survivor_name(run))
-    args = {
-        "hosts": recovery_hosts(run),
-        "unreachable": run.lost_hosts,
-        "survivor": options["recover_from"] or None,
-        "database_only": options["recover_database_only"],
-        "accept": options["accept"],
-        "cluster_name": options["name"],
+    step.require(strategy_problems(step.task))
+    call = Call(
+        recovery_plan.plan_recovery,
+        connection=step.connection,
+        hosts=recovery_hosts(run),
+        unreachable=run.lost_hosts,
+        survivor=options["recover_from"],
+        database_only=options["recover_database_only"],
+        accept=options["accept"],
+        cluster_name=options["name"],
         # Once the members are stopped, a refusal would only prolong the outage.
-        "known_states": [] if after_stop else [state._asdict() for state in later_states.stored_states(run)],
-    }
-    result = step.call(step.etcd("etcd_recovery_plan", **args))
+        known_states=[] if after_stop else [state._asdict() for state in later_states.stored_states(run)],
+    )
+    (result,) = step.calls(call)
     recovers = result["action"] == "recover"
     if after_stop and not recovers:
         message = "lost members have returned, and the cluster has quorum again. No data was replaced"
@@ -96,8 +103,7 @@ def resume_recovery(step: Step) -> Result:
     run = step.run
     no_work = {"needs_staging": False, "needs_completion": False}
     step.when(restoration.is_resumed(run), "the data is already recovered", keep=no_work)
-    query = step.etcd("etcd_cluster_info", expires_within_days=0)
-    status = step.probe(query._replace(required=run.recovery["action"] != START))
+    status = step.probe(status_call(step.connection).optional(run.recovery["action"] == START))
     planned = restoration.plan_without_moves(run, t.cast(Membership, status))
     return {**planned, **conditions.conditions(run.updated(plan=planned))}
 
@@ -129,12 +135,16 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
     encrypts = step.may_write and run.options["backup_recipients"]
     # The run keeps the plaintext until it ends, so a recovery needs no private key.
     directory = _plaintext.new_directory() if encrypts else run.options["backup_dir"]
-    args = {"dest": directory, "database_only": run.recovery["database_only"], **data_paths(survivor)}
+    source: backup.Source = {
+        "data_dir": survivor.options["data_dir"],
+        "wal_dir": survivor.desired["custom_wal_dir"],
+        "database_only": run.recovery["database_only"],
+        "accept": run.options["accept"],
+        "program": binary,
+        "rehearse_with": binary if is_trial else "",
+    }
     # The run needs the plain file, and its plan has verified the recipients.
-    args["recipients"] = []
-    args["accept"] = run.options["accept"]
-    rehearsal_binary = binary if is_trial else None
-    result = step.call(step.etcd("etcd_backup", **args, program=binary, rehearse_with=rehearsal_binary))
+    result = step.collect(backup.store(step, directory, source, Storage()))
     file = result["snapshot"]["path"]
     if encrypts:
         result["snapshot"]["path"] = _store_encrypted(run, file)

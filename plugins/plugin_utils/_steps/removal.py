@@ -12,10 +12,12 @@ from ...module_utils._core.role.existing.startable import check_remaining_disks
 from ...module_utils._core.role.run.cluster_checks import check_member_removed
 from ...module_utils._core.role.run.names import check_names
 from ...module_utils._core.role.run.state import Run
-from .._action import Result
+from ...module_utils._functions import etcd_member, host_files
+from .._call import Call
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
-from .._step import Call, Step
+from .._step import Result, Step
 from . import change, discard, members, protections
+from .cluster import waiting
 
 
 def is_leaving(run: Run) -> bool:
@@ -43,7 +45,7 @@ def check(step: Step) -> Result:
     # A member that is down is removed at once, so that nothing delays the repair.
     is_drained = leaving_member(run)["is_healthy"] and not run.check_mode
     step.when(is_drained, "the member serves requests, and this is not check mode", keep=reviewed)
-    result = step.call(members.waiting_call(step, "etcd_member", name=name, state="absent"))
+    result = step.call(Call(etcd_member.ensure_member, **waiting(step), state="absent", name=name))
     step.changed = False
     return {**result, **reviewed}
 
@@ -70,8 +72,10 @@ def stop_first(step: Step) -> Result:
 def remove(step: Step) -> Result:
     """Removes the requested member. Refuses to continue if its host turns out to belong to a remaining member."""
     member = leaving_member(step.run)
-    identity = {"name": member["name"] or None, "member_id": member["id"] or None}
-    result = step.call(members.waiting_call(step, "etcd_member", state="absent", **identity))
+    call = Call(
+        etcd_member.ensure_member, **waiting(step), state="absent", name=member["name"], member_id=member["id"] or None
+    )
+    result = step.call(call)
     step.require(check_member_removed(step.run, result["members"]))
     return result
 
@@ -93,4 +97,4 @@ def update_script(step: Step) -> Result:
     run = step.run
     files = change.script_files(run) if run.maybe_observed and not is_leaving(run) else []
     step.when(files, "this host's etcdctl script has outdated endpoints")
-    return step.call(Call("etcd_host_files", {"files": files}))
+    return step.call(Call(host_files.ensure, files=files))

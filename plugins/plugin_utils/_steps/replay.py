@@ -15,11 +15,12 @@ from ...module_utils._core.role.data.new_origin import replayed_time
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.hosts import STAGED
 from ...module_utils._formats.raft.bootstrap_files import BUMP
+from ...module_utils._functions import member_backups, member_logs
 from ...module_utils._operations.archive.bundle import archived_writes
 from ...module_utils._operations.restore.logged_password import match_after_writes
-from .._action import Result
+from .._call import Call
 from .._scope import EACH_HOST, QUERY_HOST, reads
-from .._step import Call, End, Step
+from .._step import End, Result, Step
 from . import increments, later_writes, plan, restore_source, snapshot_files, wal
 
 
@@ -29,16 +30,17 @@ def read_logs(step: Step) -> Result:
     run = step.run
     step.when(run.maybe_observed, "the host is reachable")
     is_staged = run.observed["host"]["data_dir"]["state"] == STAGED
-    args: Result = {"with_earlier": bool(run.options.get("restore_until")) or is_staged}
+    with_earlier = bool(run.options.get("restore_until")) or is_staged
+    restores: member_logs.Restores | None = None
     if run.operation.restores_file:
-        args["restores"] = {
+        restores = {
             "records_dir": earlier_restores.records_dir(run),
             "backup_dir": run.options["backup_host_dir"],
             "revision_file": revision.host_file(run),
         }
     has_backup = not run.operation.uses_survivor and run.source["host"] == run.host
     directories = [os.path.dirname(run.snapshot["snapshot"]["path"])] if has_backup else []
-    result = step.call(later_writes.describe_call(run, *directories, **args))
+    result = step.call(later_writes.describe_call(run, *directories, with_earlier=with_earlier, restores=restores))
     states = later_writes.states_in(run, result)
     return {"logs": result["logs"], "states": states, "earlier": result.get("earlier", earlier_restores.NONE)}
 
@@ -189,7 +191,7 @@ def _replay_result(run: Run, replayed: Result, notes: str, verification: str) ->
     }
 
 
-def save_calls(run: Run) -> list[Call]:
+def save_calls(run: Run) -> list[Call[Result]]:
     """Returns the call that stores a replayed snapshot among this host's backups, if this host has made it.
 
     The host must already have the copy that it will restore.
@@ -199,5 +201,10 @@ def save_calls(run: Run) -> list[Call]:
         return []
     names = ("size", "sha256", "revision", "cluster_id", "taken_at", "is_stale", "members")
     record = {name: dict(run.snapshot["snapshot"])[name] for name in names}
-    args = {"path": run.desired["snapshot_copy"], "is_temporary": True, "directory": run.options["backup_host_dir"]}
-    return [Call("member_backups", {"state": "stored", **args, "record": {**record, "replay": replayed["origin"]}})]
+    call = Call(
+        member_backups.store_replay,
+        path=run.desired["snapshot_copy"],
+        directory=run.options["backup_host_dir"],
+        record={**record, "replay": replayed["origin"]},
+    )
+    return [call]

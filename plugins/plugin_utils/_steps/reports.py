@@ -14,38 +14,37 @@ from ...module_utils._core.records.cluster import Membership, StatusData
 from ...module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ...module_utils._core.role.identity.identity_report import clusters_text
 from ...module_utils._core.role.report import changes
-from ...module_utils._core.role.report.evidence import query_options
+from ...module_utils._core.role.report.evidence import wider_connection
 from ...module_utils._core.role.report.hashing import needs_hashes
 from ...module_utils._core.role.report.summary import known_state, summary, summary_text
 from ...module_utils._core.role.run import cluster_checks
 from ...module_utils._core.role.run.group import desired_members
 from ...module_utils._core.role.tls import certificates
+from ...module_utils._functions import etcd_downgrade
 from ...module_utils._operations.host.atomic import flush
-from .._action import Result
+from .._call import Call
 from .._play import is_in_lockstep
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
-from .._step import Call, Step, without_failure
+from .._step import Result, Step, without_failure
 from . import change, identity
-
-
-def _cluster_info_call(step: Step, **args: object) -> Call:
-    return step.etcd("etcd_cluster_info", expires_within_days=0, **args)._replace(required=False)
+from .cluster import status_call
 
 
 @reads(QUERY_HOST)
 def query(step: Step) -> Result:
     """Returns the cluster's status. Does not fail, because a later task reports any error."""
-    return without_failure(step.call(_cluster_info_call(step)))
+    return without_failure(step.call(status_call(step.connection).optional()))
 
 
 @reads(QUERY_HOST)
 def compare(step: Step) -> Result:
     """Compares the members with the group, and their revisions with each other. A later task reports any error."""
     step.when(not clusters_text(step.run), "the group has one cluster")
-    args = {**query_options(step.run, step.host), "desired_members": desired_members(step.run)}
-    status = step.call(Call("etcd_cluster_info", args, required=False))
+    connection = wider_connection(step.run, step.host)
+    members = desired_members(step.run)
+    status: Result = step.call(status_call(connection, members).optional())
     if "concerns" in status and needs_hashes(step.run, t.cast(StatusData, status)):
-        status = step.call(Call("etcd_cluster_info", {**args, "hash": True}, required=False))
+        status = step.call(status_call(connection, members, hashes=True).optional())
     return without_failure(status)
 
 
@@ -55,7 +54,7 @@ def try_handshakes(step: Step) -> Result:
     run = step.run
     handshakes = certificates.handshake_checks(run) if run.options["tls"] else []
     step.when(handshakes, "this host has a healthy member that uses TLS")
-    return without_failure(step.call(change.handshakes_call(run, handshakes)._replace(required=False)))
+    return without_failure(step.call(change.handshakes_call(run, handshakes).optional()))
 
 
 @writes(CONTROLLER)
@@ -72,9 +71,9 @@ def write_monitoring_files(step: Step) -> Result:
     targets = prometheus_targets([options["desired"]["scrape_target"] for options in members], name)
     files = {file: {"src": file} for file in ("etcd-alerts.yml", "etcd-dashboard.json")}
     files[f"targets-{name}.json"] = {"content": json.dumps(targets, indent=4, sort_keys=True) + "\n"}
-    step.call(Call("ansible.legacy.file", {"path": directory, "state": "directory", "mode": "0755"}))
+    step.module("ansible.builtin.file", {"path": directory, "state": "directory", "mode": "0755"})
     for file, source in files.items():
-        step.call(Call("ansible.legacy.copy", {**source, "dest": f"{directory}/{file}", "mode": "0644"}))
+        step.module("ansible.builtin.copy", {**source, "dest": f"{directory}/{file}", "mode": "0644"})
     try:
         if step.may_write:
             flush(*(f"{directory}/{file}" for file in files))
@@ -86,11 +85,14 @@ def write_monitoring_files(step: Step) -> Result:
 @writes(QUERY_HOST)
 def cancel_downgrade(step: Step) -> Result:
     """Cancels the cluster's downgrade, and waits for all members."""
-    result = step.call(step.etcd("etcd_downgrade", state="cancelled", wait_timeout=step.run.options["wait_timeout"]))
+    timeout = step.run.options["wait_timeout"]
+    call = Call(etcd_downgrade.ensure_downgrade, connection=step.connection, state="cancelled", wait_timeout=timeout)
+    result = step.call(call)
     step.show(result["text"])
     return result
 
 
+@reads(QUERY_HOST)
 def summarize(step: Step) -> Result:
     """Shows and returns the summary of the run. Unless the run is read-only, also adds it to Ansible's statistics."""
     run = step.run
@@ -99,7 +101,7 @@ def summarize(step: Step) -> Result:
         return {"summary": data, **step.show(summary_text(data)), **changes.history_after_summary(run)}
     state = known_state(run)
     if not (state and state.get("quorum")) and not run.operation.removes_cluster:
-        status = step.call(_cluster_info_call(step))
+        status = step.call(status_call(step.connection).optional())
         state = t.cast(Membership, status)
         if run.operation.maintains:
             identity.warn_of_concerns(step, status)

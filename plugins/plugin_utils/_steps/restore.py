@@ -8,8 +8,7 @@ They stop no member until all hosts have the new data beside the old.
 
 from __future__ import annotations
 
-import typing as t
-
+from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.records.snapshots import Restored
 from ...module_utils._core.refusals.refusal import LATER_WRITES_EXIST
 from ...module_utils._core.role.clients.root_password import is_reset_confirmed
@@ -21,16 +20,26 @@ from ...module_utils._core.role.run.group import first_host, query_host
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
 from ...module_utils._core.state.hosts import DATA
+from ...module_utils._functions import (
+    client_files,
+    etcd_data_dir_info,
+    etcd_snapshot_restore,
+    host_files,
+    member_image_binary,
+    member_service,
+    transfers,
+)
 from ...module_utils._operations.host import git_ignore
 from ...module_utils._operations.host.atomic import replace_file
 from ...module_utils._operations.restore.restore_records import record_file
 from .. import _leases
-from .._action import Result
+from .._call import Call
+from .._compat import Data
 from .._scope import CLIENT, EACH_HOST, QUERY_HOST, reads, writes
-from .._step import Call, Step
-from . import backup, drift, members, plan, replay
+from .._step import Result, Step
+from . import backup, drift, members, plan, replay, snapshot_files
 from .change import data_paths
-from .snapshot_files import copy_call, snapshot_limits
+from .snapshot_files import snapshot_limits
 
 
 @writes(EACH_HOST)
@@ -43,44 +52,53 @@ def copy_binary(step: Step) -> Result:
     else:
         is_needed = bool(desired["backup"]["rehearse_with"] and run.maybe_observed)
     step.when(desired["image"] and is_needed, "etcd runs in a container, and a rehearsal follows")
-    args = {"image": desired["image"], "data_dir": run.options["data_dir"], "dest": desired["binary"]}
-    return step.call(Call("member_image_binary", args))
+    data_dir = run.options["data_dir"]
+    return step.call(
+        Call(member_image_binary.provide_binary, image=desired["image"], data_dir=data_dir, dest=desired["binary"])
+    )
 
 
-def _stage_call(run: Run) -> Call:
+def _stage_call(run: Run) -> Call[Result]:
     """Returns the call that restores the host's copy of the snapshot beside the live data, with a rehearsal."""
     origin = new_origin(run, run.plan["disposal"], plan.restored_cluster_id(run), run.plan["min_lease_ttl"])
     # Only the inventory's password may enable authentication.
     has_login = run.snapshot["snapshot"]["authentication"]
-    args = {
-        "state": "staged",
-        "snapshot": run.desired["snapshot_copy"],
-        "verified_sha256": run.snapshot["snapshot"]["sha256"],
-        "name": run.member_name,
-        "initial_cluster": {host["name"]: host["peer_urls"] for host in run.hosts},
-        "initial_cluster_token": plan.cluster_token(run),
-        "release": run.observed["version"],
-        "min_revision": plan.initial_revision(run, run.plan["disposal"]),
-        "min_raft_index": plan.initial_raft_index(run, run.plan["disposal"]),
-        "min_lease_ttl": origin.min_lease_ttl,
-        "origin": {"name": origin.name, "restored_from": origin.restored_from, "replaces": dict(origin.replaces)},
-        "root_password": run.root_password or None,
-        "root_password_file": (has_login and run.desired["credentials"].get("root_password_file")) or None,
-        "previous_root_password": run.previous_root_password or None,
-        "reset_root_password": is_reset_confirmed(run),
-        "rehearse_with": run.desired["binary"],
-        "replace": True,
+    return Call(
+        etcd_snapshot_restore.restore_member,
+        state="staged",
+        snapshot=run.desired["snapshot_copy"],
+        verified_sha256=run.snapshot["snapshot"]["sha256"],
+        name=run.member_name,
+        initial_cluster={host["name"]: host["peer_urls"] for host in run.hosts},
+        initial_cluster_token=plan.cluster_token(run),
+        release=run.observed["version"] or "",
+        min_revision=plan.initial_revision(run, run.plan["disposal"]),
+        min_raft_index=plan.initial_raft_index(run, run.plan["disposal"]),
+        min_lease_ttl=origin.min_lease_ttl,
+        origin={"name": origin.name, "restored_from": origin.restored_from, "replaces": dict(origin.replaces)},
+        root_password=run.root_password,
+        root_password_file=run.desired["credentials"].get("root_password_file", "") if has_login else "",
+        previous_root_password=run.previous_root_password,
+        reset_root_password=is_reset_confirmed(run),
+        rehearse_with=run.desired["binary"],
+        replace=True,
         # The run has compared the snapshot with the files of all machines.
-        "accept": [LATER_WRITES_EXIST],
-    }
-    return Call("etcd_snapshot_restore", {**args, **data_paths(run), **snapshot_limits(run)})
+        accept=[LATER_WRITES_EXIST],
+        **data_paths(run),
+        **snapshot_limits(run),
+    )
 
 
-def _activation_call(run: Run, staged: Restored) -> Call:
+def _activation_call(run: Run, staged: Restored) -> Call[Result]:
     """Returns the call that replaces the member's data with the staged data, and marks the member as unfinished."""
-    identity = {"member_id": f"0x{staged['member']['id']}", "cluster_id": f"0x{staged['cluster_id']}"}
-    # The unit deletes the marker when the member is ready. Until then, a restore may finish an interrupted one.
-    return members.service_call(run, "restored", **identity, **data_paths(run), marker=run.desired["unfinished_marker"])
+    return Call(
+        member_service.activate_restored,
+        **data_paths(run),
+        member_id=f"0x{staged['member']['id']}",
+        cluster_id=f"0x{staged['cluster_id']}",
+        # The unit deletes the marker when the member is ready. Until then, a restore may finish an interrupted one.
+        marker=run.desired["unfinished_marker"],
+    )
 
 
 def require_space(step: Step, needed: int) -> None:
@@ -89,17 +107,22 @@ def require_space(step: Step, needed: int) -> None:
     step.require(host_prerequisites.check_disk_space(step.run, directory, needed, step.free_bytes(directory)))
 
 
-def _size_of_copy(step: Step) -> int | None:
-    """Returns the size of the host's copy of a snapshot, or None if it has none."""
-    args = {"path": step.run.desired["snapshot_copy"], "get_checksum": False}
-    return t.cast("int | None", step.call(Call("ansible.legacy.stat", args))["stat"].get("size"))
+def _describe_copy(step: Step, checksum: bool = False) -> transfers.CopyState:
+    """Returns the size of the host's copy of a snapshot, if it has one, and the free space for the restore."""
+    run = step.run
+    path = run.desired["snapshot_copy"]
+    return step.call(Call(transfers.describe_copy, path=path, directory=run.options["data_dir"], checksum=checksum))
 
 
-def _copy_snapshot(step: Step, old_size: int | None) -> None:
-    """Copies the snapshot to the host, if that also has room for the restored data. An old copy may be reused."""
-    require_space(step, host_prerequisites.restore_bytes(step.run, old_size))
-    with step.secret():
-        step.call(copy_call(step.run, may_have_copy=old_size is not None))
+def _copy_snapshot(step: Step, old: transfers.CopyState, *then: Call[Result]) -> list[Data]:
+    """Copies the snapshot to the host, if that also has room for the restored data. An old copy may be reused.
+
+    Returns the results of the calls `then`, which follow in the same start.
+    """
+    run = step.run
+    needed = host_prerequisites.restore_bytes(run, old["size"])
+    step.require(host_prerequisites.check_disk_space(run, run.options["data_dir"], needed, old["free"]))
+    return snapshot_files.place_copy(step, old["sha256"], *then)
 
 
 @writes(EACH_HOST)
@@ -118,9 +141,10 @@ def back_up_or_copy(step: Step) -> Result:
     step.when(step.host != query_host(run), "the backup needs no space on this host", keep=result)
     step.when(run.observed["host"]["data_dir"]["state"] == DATA, "the host has a data directory", keep=result)
     # If the backup fails, this run's copy is deleted. An interrupted restore may still need its own.
-    step.when(_size_of_copy(step) is None, "no earlier run has left a snapshot", keep=result)
+    old = _describe_copy(step)
+    step.when(old["size"] is None, "no earlier run has left a snapshot", keep=result)
     _leases.update(step.host, unused_snapshot=run.desired["snapshot_copy"])
-    _copy_snapshot(step, None)
+    _copy_snapshot(step, old)
     return result
 
 
@@ -130,13 +154,14 @@ def stage(step: Step) -> Result:
     run = step.run
     held = _leases.find(step.host)
     _leases.update(step.host, unused_snapshot="")
-    size = _size_of_copy(step)
+    is_copied = bool(held and held.unused_snapshot)
+    # A checksum only serves to reuse the copy of an interrupted run, because the restore verifies the file anyway.
+    old = _describe_copy(step, checksum=not is_copied)
+    calls = [_stage_call(run), *replay.save_calls(run)]
     # The unit deletes the copy if the old member restarts.
-    if size is None or not (held and held.unused_snapshot):
-        _copy_snapshot(step, size)
-    staged = step.call(_stage_call(run))
-    step.calls(*replay.save_calls(run))
-    return staged
+    if old["size"] is None or not is_copied:
+        return _copy_snapshot(step, old, *calls)[0]
+    return step.calls(*calls)[0]
 
 
 @writes(EACH_HOST)
@@ -148,12 +173,12 @@ def record_revision(step: Step) -> Result:
     run = step.run
     text = f"{run.staged_data['revision']}\n"
     records_dir = earlier_restores.records_dir(run)
-    files = [
+    files: list[FileData] = [
         {"path": revision.host_file(run), "content": text},
         record_file(records_dir, earlier_restores.new_record(run)),
         {"path": recovery_marker(run), "content": f"quorum.etcd.{run.operation.playbook} has not finished.\n"},
     ]
-    step.call(Call("etcd_host_files", {"directories": [{"path": STATE_DIR}, {"path": records_dir}], "files": files}))
+    step.call(Call(host_files.ensure, directories=[{"path": STATE_DIR}, {"path": records_dir}], files=files))
     path = revision.controller_file(run)
     try:
         if path and step.may_write and step.host == first_host(run):
@@ -171,8 +196,13 @@ def request_reload(step: Step) -> Result:
     The request stays on the client's host, so it survives a kill of this run.
     """
     client = step.run.client
-    args = {"dest": client["dest"], "reload_command": client["reload_command"], "manifest": client["manifest"] or None}
-    return step.call(Call("client_files", {**args, "request_reload": True}))
+    call = Call(
+        client_files.request_reload,
+        dest=client["dest"],
+        reload_command=client["reload_command"],
+        manifest=client["manifest"],
+    )
+    return step.call(call)
 
 
 @reads(QUERY_HOST)
@@ -187,19 +217,17 @@ def verify_access(step: Step) -> Result:
     return {}
 
 
-def _set_api_servers(step: Step, state: str) -> None:
-    """Stops or starts the Kubernetes API servers that discovery has found beside another tool's member."""
-    options = step.run.options
-    args = {"state": state, "wait_timeout": options["wait_timeout"]}
-    for manifest in options["instance"]["api_servers"]:
-        step.call(Call("member_service", {**args, "manifest": manifest}))
+def _api_servers(step: Step) -> list[str]:
+    """Returns the manifests of the Kubernetes API servers that discovery has found beside another tool's member."""
+    return step.run.options["instance"]["api_servers"]
 
 
 @writes(EACH_HOST)
 def stop_api_servers(step: Step) -> Result:
     """Stops this host's Kubernetes API servers, which would keep serving the replaced data from their caches."""
     step.when(step.run.desired["is_foreign"], "another tool manages the cluster")
-    _set_api_servers(step, "stopped")
+    timeout = step.run.options["wait_timeout"]
+    step.calls(*(Call(member_service.stop, manifest=path, wait_timeout=timeout) for path in _api_servers(step)))
     return {}
 
 
@@ -226,7 +254,7 @@ def verify(step: Step) -> Result:
     # The unit deletes the copy when it starts etcd, but an interrupted run may have started this member already.
     if run.staged_data["was_in_place"]:
         step.remove(run.desired["snapshot_copy"])
-    directory = step.call(Call("etcd_data_dir_info", data_paths(run)))["directory"]
+    directory = step.call(Call(etcd_data_dir_info.describe_data_dir, **data_paths(run)))["directory"]
     step.verify(host_prerequisites.verify_restored_data(run, directory, run.activated))
     return {}
 
@@ -239,7 +267,8 @@ def finish_foreign(step: Step) -> Result:
     """
     desired = step.run.desired
     step.when(desired["is_foreign"] and not desired["read_only"], "another tool manages the cluster")
-    _set_api_servers(step, "started")
+    timeout = step.run.options["wait_timeout"]
+    step.calls(*(Call(member_service.start, manifest=path, wait_timeout=timeout) for path in _api_servers(step)))
     # On the role's own members, the unit removes these files.
     step.remove(desired["snapshot_copy"], desired["unfinished_file"])
     return {}

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.keys.kubernetes import collector
 from ...module_utils._core.keys.kubernetes.conflicts import conflict_refusal
@@ -16,12 +18,15 @@ from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import deletions, key_restore, quota, replay
 from ...module_utils._core.role.data.key_commands import source_file, without_conflicts_text
 from ...module_utils._core.role.data.key_history import check_revision, history_text, selected_revision
+from ...module_utils._functions import member_keys
 from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.keys.selection import select_keys
-from .._action import Result
+from .._call import Call
+from .._compat import Data
 from .._scope import KEYS_HOST, QUERY_HOST, reads, writes
-from .._step import End, Step
+from .._step import End, Result, Step
 from . import increments, key_history, later_puts, protections, snapshot_files, wal
+from .cluster import waiting
 from .later_writes import require_accepted
 
 
@@ -37,7 +42,7 @@ def list_deletions(step: Step) -> Result:
             step.warn(f"etcd_cluster_{name} restores nothing without etcd_cluster_restore_keys.")
     later_writes = _search_later_writes(step, replay.choose_source(run, increments.collect_bundle(step)))
     history = key_history.search(step)
-    result: Result = {"history": history}
+    result: Data = {"history": history}
     if isinstance(later_writes, wal.Unusable):
         if later_writes.has_other_history or not history["deletions"]:
             step.show(key_restore.WITHOUT_LIST)
@@ -152,6 +157,16 @@ def _check_garbage_collector(step: Step, owned: list[OwnedData], collectors: lis
         step.warn(warning)
 
 
+class _Selection(t.TypedDict, total=False):
+    """The keys to plan: those that match in a host's backup, or else uploaded ones with their `managers`."""
+
+    path: str
+    sha256: str
+    patterns: list[str]
+    revision: int | None
+    managers: t.Any
+
+
 def _plan_writes(
     step: Step, source: HostFile | None, has_other_history: bool
 ) -> tuple[Result, list[OwnedData], list[ConflictData]]:
@@ -162,29 +177,36 @@ def _plan_writes(
     """
     run = step.run
     host = key_restore.writing_host(run, source)
-    args = {
-        "state": "planned",
-        "source": key_restore.source_of(run, has_other_history)._asdict(),
-        "quota": quota.quota_of(run.of(host)),
-        "accept": run.options["accept"],
-        "wait_timeout": run.options["wait_timeout"],
-        "keep_staged": True,
-    }
-    if source and source["host"] == host:
-        sha256 = None if source["is_temporary"] else run.snapshot["snapshot"]["sha256"]
-        args.update(path=source["path"], sha256=sha256, patterns=run.options["restore_keys"])
-        args["revision"] = selected_revision(run)
-    else:
-        args.update(_select_on_controller(step, source))
-    with step.on(host):
-        result = step.call(step.etcd("member_keys", **args))
-    file = snapshot_files.track_staged_file(step, host, result)
+    with step.on(host), step.staging() as staging:
+        selection: _Selection
+        if source and source["host"] == host:
+            selection = {
+                "path": source["path"],
+                "sha256": "" if source["is_temporary"] else run.snapshot["snapshot"]["sha256"],
+                "patterns": run.options["restore_keys"],
+                "revision": selected_revision(run),
+            }
+        else:
+            selected, managers = _select_on_controller(step, source)
+            # The plan is a second file.
+            snapshot_files.upload(step, host, selected, staging, copies=2)
+            selection = {"managers": managers}
+        call = Call(
+            member_keys.plan,
+            **waiting(step),
+            staging=staging.path,
+            source=key_restore.source_of(run, has_other_history)._asdict(),
+            quota=quota.quota_of(run.of(host)),
+            **selection,
+        )
+        result = step.call(call)
+        file = snapshot_files.keep(host, staging)
     planned = {"outcomes": result["outcomes"], "managers": result["managers"], "file": file}
     return planned, result["owned"], result["conflicts"]
 
 
-def _select_on_controller(step: Step, source: HostFile | None) -> Result:
-    """Extracts the selected keys to a file on the controller. Returns the options that pass it to member_keys."""
+def _select_on_controller(step: Step, source: HostFile | None) -> tuple[str, t.Any]:
+    """Extracts the selected keys to a file on the controller. Returns its path, and the managers of the keys."""
     patterns = step.run.options["restore_keys"]
     revision = selected_revision(step.run)
     try:
@@ -197,7 +219,7 @@ def _select_on_controller(step: Step, source: HostFile | None) -> Result:
     except OSError as error:
         raise path_error(step.run.options["restore_from"], error) from error
     require_accepted(step, check_patterns(unmatched))
-    return {"src": selected, "managers": managers}
+    return selected, managers
 
 
 @writes(KEYS_HOST)
@@ -206,16 +228,17 @@ def write(step: Step) -> Result:
     run = step.run
     planned = run.key_plan
     step.when(step.may_write, "this is not check mode", keep={"outcomes": {}})
-    args = {
-        "state": "written",
-        "path": planned["file"]["path"],
-        "managers": planned["managers"],
-        "backup_revision": run.backup_run["snapshot"]["revision"] if planned["takes_backup"] else None,
-        "wait_timeout": run.options["wait_timeout"],
-    }
+    call = Call(
+        member_keys.write,
+        connection=step.connection,
+        path=planned["file"]["path"],
+        managers=planned["managers"],
+        backup_revision=run.backup_run["snapshot"]["revision"] if planned["takes_backup"] else None,
+        wait_timeout=run.options["wait_timeout"],
+    )
     if any(planned["managers"].values()):
         step.show(key_restore.RESERVATION_WAIT)
-    result = step.call(step.etcd("member_keys", **args)._replace(required=False))
+    result = step.call(call.optional())
     if result.get("failed"):
         step.warn(key_restore.interruption_text(result.get("outcomes", {})))
         raise End(result)

@@ -10,11 +10,12 @@ from ...module_utils._core.records.snapshots import ContentsData, HostFile
 from ...module_utils._core.role.data import restoration
 from ...module_utils._core.role.data.disposal import DataByHost
 from ...module_utils._core.state.times import utc_text
+from ...module_utils._functions import member_data
 from ...module_utils._operations.restore.contents import Contents
 from ...module_utils._operations.restore.root_password import match_root_password
-from .._action import Result
-from .._step import Call, Step
-from .change import data_paths
+from .._call import Call
+from .._step import Result, Step
+from .cluster import status_call
 
 
 def describe_contents(
@@ -65,11 +66,12 @@ def compare_with_snapshot(step: Step, replaced: DataByHost) -> str:
 def _key_count(step: Step, host: str, cluster_id: str | None) -> int | None:
     """Returns the number of keys in a host's data, or None if it is unreadable or another cluster responds."""
     run = step.run.of(host)
+    call: Call[Result]
     if run.observed["host"]["running"]:
-        call = step.etcd("etcd_cluster_info", expires_within_days=0, count_keys=True)
+        call = status_call(step.connection, count_keys=True)
     else:
-        call = Call("member_data", {**data_paths(run), "count_keys": True}, host=host)
-    result = step.probe(call._replace(required=False))
+        call = Call(member_data.count_keys, data_dir=run.options["data_dir"]).on(host)
+    result = step.probe(call.optional())
     if result.get("cluster_id", cluster_id) != cluster_id:
         return None
     return result.get("key_count")

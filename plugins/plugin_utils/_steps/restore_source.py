@@ -17,6 +17,7 @@ from ...module_utils._core.output.report import refusal_result
 from ...module_utils._core.records.snapshots import FoundFile, HostFile, Listing, SelectionData
 from ...module_utils._core.role.data import key_history, replay, restore_source
 from ...module_utils._core.role.run.state import Run
+from ...module_utils._functions import member_backups
 from ...module_utils._operations.archive.bucket import Bucket, Selected
 from ...module_utils._operations.archive.bucket_files import parse_location
 from ...module_utils._operations.backup.age import is_encrypted
@@ -29,23 +30,24 @@ from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.data.known_state import named_state
 from ...module_utils._operations.restore.contents import read_contents
 from .. import _plaintext
-from .._action import Result
+from .._call import Call
+from .._compat import Data
 from .._progress import progress
 from .._scope import CONTROLLER, reads
-from .._step import Call, End, Step
+from .._step import End, Result, Step
 from . import restore_plan, snapshot_files
 from .snapshot_files import snapshot_limits
 
 
-def list_backups(step: Step, host: str, **args: object) -> Listing:
-    return t.cast(Listing, step.call(Call("member_backups", {"state": "listed", **args}, host=host)))
+def list_backups(step: Step, host: str, directory: str = "", path: str = "", count_keys: bool = False) -> Listing:
+    return step.call(Call(member_backups.list_backups, directory=directory, path=path, count_keys=count_keys).on(host))
 
 
 def list_all_backups(step: Step, run: Run, counts_keys: bool) -> tuple[Listing, dict[str, Listing]]:
     """Returns the backups and saved histories on the controller, and the backups on each reachable host."""
-    search = {"path": run.options.get("restore_from") or None, "count_keys": counts_keys}
+    path = run.options.get("restore_from", "")
     on_hosts = {
-        member.host: list_backups(step, member.host, directory=member.options["backup_host_dir"], **search)
+        member.host: list_backups(step, member.host, member.options["backup_host_dir"], path, counts_keys)
         for member in restore_source.searched_hosts(run)
     }
     on_controller = build_listing(run.options["backup_dir"], "", counts_keys)
@@ -90,7 +92,7 @@ def verify(step: Step) -> Result:
         return _select_from(step, location)
     located = locate(step, step.run)
     path = os.path.abspath(step.run.options["restore_from"])
-    origin: Result = {"host": located[0] if located else "", "is_encrypted": False, "replay": None, "selection": None}
+    origin: Data = {"host": located[0] if located else "", "is_encrypted": False, "replay": None, "selection": None}
     file = path
     try:
         if located:
@@ -194,20 +196,18 @@ def _describe_on_controller(step: Step, file: str, path: str, is_local: bool) ->
         return {"snapshot": snapshot, **contents, "selection": _search_around(step, path, plain) if is_local else None}
 
 
-def describe_on_host(step: Step, file: HostFile, path: str, required: bool = True) -> Result:
+def describe_on_host(step: Step, file: HostFile, path: str, required: bool = True) -> Data:
     """Verifies a snapshot on its host, and returns its description under the name `path`.
 
     Returns {} unless the file is a plain snapshot: a database with its checksum, not encrypted or compressed.
     """
-    args = {"state": "described", "path": file["path"]}
-    with step.secret():
-        result = step.call(Call("member_backups", args, required=required, host=file["host"]))
+    result = step.call(Call(member_backups.describe, path=file["path"]).optional(not required).on(file["host"]))
     if not result.get("snapshot"):
         return {}
     return description_of(step, result, file, path)
 
 
-def description_of(step: Step, result: Result, file: HostFile, path: str) -> Result:
-    """Returns the description of a host's snapshot under the name `path`, from the module that verified it."""
+def description_of(step: Step, result: Result, file: HostFile, path: str) -> Data:
+    """Returns the description of a host's snapshot under the name `path`, from the call that verified it."""
     snapshot = {**result["snapshot"], "path": path}
     return {"snapshot": snapshot, **restore_plan.describe_contents(step, snapshot, result["contents"], "", file)}

@@ -12,9 +12,10 @@ from ...module_utils._core.role.install import jobs
 from ...module_utils._core.role.report.changes import has_changed_password
 from ...module_utils._core.role.run.conditions import has_unverified_login
 from ...module_utils._core.role.tls import certificates
-from .._action import Result
+from ...module_utils._functions import etcd_authentication, root_password_reset
+from .._call import Call
 from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, writes
-from .._step import Call, Step
+from .._step import Result, Step
 from . import ca
 from .jobs import verify_login
 
@@ -24,8 +25,13 @@ def plan_reset(step: Step) -> bool:
     run = step.run
     if not root_password.is_reset_requested(run):
         return False
-    args = {"root_password": run.root_password, "wait_timeout": run.options["request_timeout"]}
-    result = step.probe(step.etcd("etcd_authentication", **args)._replace(required=False))
+    call = Call(
+        etcd_authentication.enable,
+        connection=step.connection,
+        root_password=run.root_password,
+        wait_timeout=run.options["request_timeout"],
+    )
+    result: Result = step.probe(call.optional())
     if result.get("error", {}).get("code") != AUTH_FAILED:
         return False
     step.require(root_password.check_reset(run))
@@ -46,7 +52,7 @@ def issue(step: Step) -> Result:
 def reset(step: Step) -> Result:
     """Sets the inventory's root password in etcd, after logging in with the short-lived certificate for root."""
     ca_cert = step.run.of(step.host).desired["credentials"]["ca_cert"]
-    return step.call(Call("root_password_reset", {**root_password.reset_request(step.run), "ca_cert": ca_cert}))
+    return step.call(Call(root_password_reset.reset, **root_password.reset_request(step.run), ca_cert=ca_cert))
 
 
 @writes(EACH_HOST)
@@ -62,5 +68,6 @@ def store(step: Step, is_reset: bool = False) -> Result:
     if has_unverified_login(run):
         verify_login(step)
     with step.secret():
-        step.calls(*(Call("ansible.legacy.replace", edit) for edit in edits))
+        for edit in edits:
+            step.module("ansible.builtin.replace", edit)
     return {}

@@ -14,15 +14,27 @@ from ansible.errors import AnsibleError
 
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.role.run.state import Run
+from ...module_utils._functions import transfers
 from ...module_utils._operations.backup.snapshot_input import is_plain, open_snapshot
 from ...module_utils._operations.backup.verification import path_error, require_unchanged
+from ...module_utils._operations.host.release_archive import checksum_of
 from .. import _plaintext
-from .._action import Result
+from .._call import Call
+from .._compat import Data
 from .._scope import CONTROLLER, reads
-from .._step import Call, Step
+from .._staging import Staging
+from .._step import Result, Step
+
+# The check of the disk space would cost about as much as the upload of such a file.
+_UNCHECKED_BYTES = 1024 * 1024
 
 
-def snapshot_limits(run: Run) -> Result:
+class Limits(t.TypedDict):
+    max_size: int
+    skip_hash_check: bool
+
+
+def snapshot_limits(run: Run) -> Limits:
     """Returns the options for reading a snapshot: its maximum size, and whether to skip the hash check."""
     return {"max_size": run.options["restore_max_size"], "skip_hash_check": run.options["restore_skip_hash_check"]}
 
@@ -44,19 +56,29 @@ def fetch_file(step: Step, on_host: HostFile) -> str:
     """Copies a host's file to a temporary file on the controller, and returns that path. Raises OSError."""
     file = new_file()
     Path(file).touch(0o600)
-    args = {"state": "fetched", "path": on_host["path"], "is_temporary": on_host["is_temporary"], "dest": file}
-    step.call(Call("member_backups", args, host=on_host["host"]))
+    with step.staging(on_host["host"]) as staging:
+        call = Call(
+            transfers.stage_for_fetch, path=on_host["path"], is_temporary=on_host["is_temporary"], staging=staging.path
+        )
+        staging.fetch(file, step.call(call.on(on_host["host"]))["staged_size"])
     return file
 
 
-def track_staged_file(step: Step, host: str, result: Result) -> HostFile:
-    """Returns the file that a module has left with `keep_staged`, and notes it for deletion when the run ends."""
+def upload(step: Step, host: str, file: str, staging: Staging, copies: int = 1) -> None:
+    """Copies a file to a host, if that has room for this number of copies."""
+    size = os.path.getsize(file)
+    if size > _UNCHECKED_BYTES:
+        step.call(Call(transfers.make_room, staging=staging.path, size=copies * size).on(host))
+    staging.upload(file)
+
+
+def keep(host: str, staging: Staging) -> HostFile:
+    """Leaves a temporary file on its host, and notes it for deletion when the run ends."""
     try:
-        _plaintext.note_host_file(host, result["staged"])
+        _plaintext.note_host_file(host, staging.path)
     except OSError as error:
-        _discard(step, host, result["staged"])
         raise path_error("the controller's temporary directory", error) from error
-    return {"host": host, "path": result["staged"], "is_temporary": True}
+    return {"host": host, "path": staging.keep(), "is_temporary": True}
 
 
 @contextlib.contextmanager
@@ -88,19 +110,26 @@ def fetch(step: Step) -> Result:
         return {**run.snapshot, "file": file}
 
 
-def copy_call(run: Run, may_have_copy: bool = True) -> Call:
-    """Returns the call that gives the host its copy of the snapshot.
+def place_copy(step: Step, old_sha256: str, *then: Call[Result]) -> list[Data]:
+    """Gives the host its copy of the snapshot, unless the one with `old_sha256` is the same file.
 
-    Checksums only serve to reuse the copy of an interrupted run, because the restore verifies the file anyway.
+    Returns the results of the calls `then`, which follow in the same start.
     """
-    contents = run.snapshot_contents
-    on_host = contents["on_host"]
+    run = step.run
+    on_host = run.snapshot_contents["on_host"]
+    file = run.snapshot_contents["file"]
     target = run.desired["snapshot_copy"]
     if on_host and on_host["host"] == run.host:
-        source = {"path": on_host["path"], "is_temporary": on_host["is_temporary"]}
-        return Call("member_backups", {"state": "placed", **source, "target": target})
-    permissions = {"owner": "root", "group": "root", "mode": "0600"}
-    return Call("host_copy", {"src": contents["file"], "dest": target, **permissions, "compare": may_have_copy})
+        call = Call(transfers.place, path=on_host["path"], is_temporary=on_host["is_temporary"], target=target)
+        return step.calls(call, *then)[1:]
+    try:
+        if not step.may_write or (old_sha256 and checksum_of(file, "sha256") == f"sha256:{old_sha256}"):
+            return step.calls(*then)
+        with step.staging() as staging:
+            staging.upload(file)
+            return step.calls(Call(transfers.place, path=staging.path, is_temporary=True, target=target), *then)[1:]
+    except OSError as error:
+        raise path_error(file, error) from error
 
 
 @reads(CONTROLLER)
@@ -119,7 +148,7 @@ def clean_up(step: Step) -> Result:
 def _discard(step: Step, host: str, path: str) -> None:
     """Deletes a temporary file on a host. If that fails, asks the user to delete it."""
     try:
-        result = step.call(Call("member_backups", {"state": "discarded", "path": path}, required=False, host=host))
+        result = step.call(Call(transfers.discard, path=path).optional().on(host))
     except AnsibleError as error:
         result = {"failed": True, "msg": str(error)}
     if result.get("failed"):

@@ -12,11 +12,12 @@ from ...module_utils._core.role.existing import adoption
 from ...module_utils._core.role.existing.startable import check_disks_of
 from ...module_utils._core.role.protection.encryption import backs_up_before_rotation
 from ...module_utils._core.role.run.cluster_checks import check_members_started
-from ...module_utils._core.role.run.group import connection
 from ...module_utils._core.role.tls import rotation
-from .._action import Result
+from ...module_utils._functions import etcd_cluster_info
+from .. import _inventory_variables
+from .._call import Call
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
-from .._step import Call, Step
+from .._step import Result, Step
 from .members import gate_call
 
 
@@ -25,8 +26,11 @@ def save_variables(step: Step, only_show: bool = False) -> Result:
     """Saves the variables that reproduce the adopted cluster in the inventory, or with `only_show` shows them."""
     run = step.run
     directory = run.inventory_paths["variables"] if len(run.inventory_dirs) == 1 else ""
-    args = {"directory": directory, **adoption.saved_variables(run)}
-    return step.call(Call("inventory_variables", args, check_mode=only_show))
+    variables = adoption.saved_variables(run)
+    check_mode = only_show or not step.may_write
+    return step.collect(
+        _inventory_variables.save_variables(directory, variables["groups"], variables["hosts"], check_mode)
+    )
 
 
 @reads(CONTROLLER)
@@ -40,9 +44,11 @@ def require_adoptable(step: Step) -> Result:
 def query_urls(step: Step) -> Result:
     """Returns the cluster's status before a TLS migration, whether the members serve http or https."""
     run = step.run
-    endpoints = connection(run, step.host)["endpoints"]
+    endpoints = step.connection["endpoints"]
     plain = [re.sub("^https:", "http:", url) for url in endpoints]
-    status = step.call(step.etcd("etcd_cluster_info", endpoints=[*endpoints, *plain]))
+    status = step.call(
+        Call(etcd_cluster_info.describe_cluster, connection={**step.connection, "endpoints": [*endpoints, *plain]})
+    )
     step.require(check_members_started(run, status["members"]))
     # The result also keeps the URLs of the inventory, because each stage of the migration overrides them.
     final = {

@@ -6,15 +6,17 @@
 from __future__ import annotations
 
 from ...module_utils._core.discovery.units import ROLE_HEADER
+from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.role.data import disposal, uninstall
 from ...module_utils._core.role.identity.host_history import final_record
 from ...module_utils._core.role.install import jobs
 from ...module_utils._core.role.install.installation import family_of, with_packages
 from ...module_utils._core.role.run.pending import needs_resuming
 from ...module_utils._core.service.jobs import STATE_DIR
-from .._action import Result
+from ...module_utils._functions import etcd_data_dir_info, host_cleanup, host_files, member_change, member_service
+from .._call import Call
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
-from .._step import Call, Step
+from .._step import Result, Step
 from . import change, discard, identity, members, protections, reports
 from .jobs import removal_call
 
@@ -35,7 +37,7 @@ def read_data(step: Step) -> Result:
     """Reads the member list from this host's data directory, if the cluster has no quorum to report it."""
     run = step.run
     step.when(not run.status.get("has_quorum") and uninstall.has_unsaved_data(run), "only the data has the member list")
-    return step.call(Call("etcd_data_dir_info", change.data_paths(run)))
+    return step.call(Call(etcd_data_dir_info.describe_data_dir, **change.data_paths(run)))
 
 
 @reads(QUERY_HOST)
@@ -47,10 +49,10 @@ def check(step: Step) -> Result:
     return {**planned, **reviewed, **step.show(disposal.plan_text(planned))}
 
 
-def _marker_call(path: str, text: str) -> Call:
+def _marker_call(path: str, text: str) -> Call[Result]:
     """Returns the call that writes a marker file with this text in the role's state directory."""
-    file = {"path": path, "content": f"{ROLE_HEADER}. quorum.etcd.deploy deletes it.\n{text}\n"}
-    return Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [file]})
+    file: FileData = {"path": path, "content": f"{ROLE_HEADER}. quorum.etcd.deploy deletes it.\n{text}\n"}
+    return Call(host_files.ensure, directories=[{"path": STATE_DIR}], files=[file])
 
 
 @writes(EACH_HOST)
@@ -62,7 +64,7 @@ def begin(step: Step) -> Result:
     run = step.run
     step.when(uninstall.is_installed(run), "the role has installed a member on this host")
     if needs_resuming(run):
-        step.call(change.change_call(step, "absent"))
+        step.call(Call(member_change.resolve, change=change.change_of(step)))
     step.calls(*identity.history_calls(run, final_record(run, identity.parse_chain)))
     # The timers may be the only evidence that the data which stays was backed up with encryption.
     if not run.options["wipe_stale_data"] and not run.options["requests_plaintext"]:
@@ -76,7 +78,9 @@ def stop(step: Step) -> Result:
     run = step.run
     step.when(run.options["is_deployed"], "this host has the role's unit")
     own_jobs = (job for job in run.desired["jobs"].values() if jobs.timer_of(run, job) or not job["conflicts"])
-    step.calls(*(removal_call(run, job) for job in own_jobs), members.service_call(run, "disabled"))
+    step.calls(
+        *(removal_call(run, job) for job in own_jobs), Call(member_service.stop, **members.unit_of(run), disable=True)
+    )
     return {}
 
 
@@ -96,10 +100,11 @@ def delete(step: Step) -> Result:
     data: Result = {"deleted": [], "remaining": []}
     if run.options["wipe_stale_data"]:
         marker = _marker_call(run.desired["wiped_file"], "quorum.etcd.uninstall has deleted the data.")
-        data = step.calls(marker, Call("host_cleanup", uninstall.data_removal(run)))[-1]
+        data = step.calls(marker, Call(host_cleanup.clean_up, **uninstall.data_removal(run)))[-1]
     packages, kept = _remove_binaries(step)
     removal = uninstall.file_removal(run)
-    files = step.call(Call("host_cleanup", {**removal, "kept": [*removal["kept"], *kept]}))
+    removal["kept"] += kept
+    files = step.call(Call(host_cleanup.clean_up, **removal))
     return {
         "packages": packages,
         "wiped": data["deleted"],
@@ -122,7 +127,7 @@ def _remove_binaries(step: Step) -> tuple[list[str], list[str]]:
     # etcd_cluster_version may have been set for a member that still runs a package's binary.
     is_packaged = step.query(*family.tool.owner, binary, required=False)["rc"] == 0
     if options["install_from"] == "archive" and not is_packaged:
-        step.call(Call("host_cleanup", {"paths": uninstall.binaries_to_delete(run)}))
+        step.remove(*uninstall.binaries_to_delete(run))
         return [], [_PACKAGED_BINARY]
     if not is_packaged and run.observed["version"]:
         return [], [binary]
@@ -139,7 +144,7 @@ def _remove_packages(step: Step) -> list[str]:
     tool = family_of(run.options["system"]).tool
     dry_run = step.query(*with_packages(tool.test_removal, packages), required=False)
     if dry_run["rc"]:
-        step.warn(f"The packages are not removed from {run.host}: {dry_run.get('stderr') or dry_run['msg']}")
+        step.warn(f"The packages are not removed from {run.host}: {dry_run['stderr'] or dry_run['msg']}")
         return []
     if run.check_mode:
         step.show(f"Would remove {', '.join(packages)} from {run.host}.")

@@ -24,12 +24,16 @@ from ...module_utils._core.role.data import quota
 from ...module_utils._core.role.data.replay import choose_logs, member_checkpoints, needs_status, preferring_archive
 from ...module_utils._core.role.run.host_prerequisites import missing_binary
 from ...module_utils._formats.bbolt.key_history import HistorySample
+from ...module_utils._functions import member_replay, member_replay_search
+from ...module_utils._functions.member_logs import LogSource
 from ...module_utils._operations.keys.outline import outline_of, save_outline
 from ...module_utils._operations.restore.history_check import sample_difference
-from .._action import Result
-from .._step import Call, End, Step
+from .._call import Call
+from .._staging import Staging
+from .._step import End, Result, Step
 from . import increments, snapshot_files
 from .change import data_paths
+from .cluster import status_call
 
 
 class Unusable(t.NamedTuple):
@@ -41,7 +45,7 @@ class Unusable(t.NamedTuple):
 
 
 class Replayed(t.NamedTuple):
-    """The WAL that was replayed, the resulting snapshot on its host, and the result of member_replay.
+    """The WAL that was replayed, the resulting snapshot on its host, and the result of the replay.
 
     The latter has the hash of the root password, and must not become a task's result.
     """
@@ -49,6 +53,16 @@ class Replayed(t.NamedTuple):
     used: Candidate
     file: HostFile
     result: Result
+
+
+class _Attempt(t.NamedTuple):
+    """One WAL to read up to `last_index`. The backup is at `path` on its host, or else at `src` on the controller."""
+
+    candidate: Candidate
+    log: LogSource
+    last_index: int
+    path: str
+    src: str
 
 
 def unusable(refusal: Refusal, has_other_history: bool = False) -> Unusable:
@@ -70,100 +84,126 @@ def has_other_history(step: Step) -> bool:
     choice = choose_logs(step.run, END)
     if isinstance(choice, Refusal):
         return False
-    used = _first_usable(step, choice, functools.partial(_search_candidate, state="compared"))
+    used = _first_usable(step, choice, functools.partial(_search_candidate, only_compares=True))
     return isinstance(used, Unusable) and used.has_other_history
 
 
 def replay(step: Step, choice: Choice) -> Replayed:
     """Replays the first usable WAL on a copy of the backup. Ends the step if none is usable, or the result differs."""
     choice = preferring_archive(choice)
-    members = []
-    if needs_status(choice):
-        members = step.probe(step.etcd("etcd_cluster_info", expires_within_days=0)._replace(required=False)).get(
-            "members", []
-        )
+    status: Result = step.probe(status_call(step.connection).optional()) if needs_status(choice) else {}
+    members = status.get("members", [])
     used = _first_usable(step, choice, functools.partial(_replay_candidate, choice=choice, members=members))
     if isinstance(used, Unusable):
         raise End(used.result)
     candidate, result = used
-    return Replayed(candidate, snapshot_files.track_staged_file(step, candidate.host, result), result)
+    return Replayed(candidate, result["file"], result)
 
 
 def _first_usable(
-    step: Step, choice: Choice, attempt: t.Callable[[Step, Candidate, Result], Result]
+    step: Step, choice: Choice, attempt: t.Callable[[Step, _Attempt], Result]
 ) -> tuple[Candidate, Result] | Unusable:
-    """Calls `attempt` for each candidate WAL until one succeeds. Returns that WAL and the result, or why all failed.
-
-    `attempt` gets the arguments of member_replay, with the backup as `path` on the host or as `src` on the controller.
-    """
+    """Calls `attempt` for each candidate WAL until one succeeds. Returns that WAL and the result, or why all failed."""
     run = step.run
     failures = []
     on_controller = ""
     with contextlib.ExitStack() as stack:
         for candidate in choice.candidates:
-            args = {
+            log: LogSource = {
                 **data_paths(run.of(candidate.host)),
                 "suffix": candidate.log["suffix"],
-                "last_index": choice.last_index,
-                "path": snapshot_files.path_on(run, candidate.host) or None,
+                "uses_wal": candidate.uses_wal,
+                "archived": increments.provide_bundle(step, choice.bundle, candidate.host),
             }
-            if choice.bundle:
-                args["archived"] = increments.provide_bundle(step, choice.bundle, candidate.host)
-            if choice.bundle or not candidate.uses_wal:
-                args["uses_wal"] = candidate.uses_wal
-            if not args["path"]:
-                on_controller = on_controller or stack.enter_context(snapshot_files.on_controller(step))
-                args["src"] = on_controller
-            result = attempt(step, candidate, args)
+            path = snapshot_files.path_on(run, candidate.host)
+            if not (path or on_controller):
+                on_controller = stack.enter_context(snapshot_files.on_controller(step))
+            result = attempt(step, _Attempt(candidate, log, choice.last_index, path, "" if path else on_controller))
             if not result.get("failed"):
                 return candidate, result
             failures.append((candidate.host, result))
     return _explain_failures(step, choice, failures)
 
 
-def _search_candidate(step: Step, candidate: Candidate, args: Result, state: str = "searched") -> Result:
+def _search_candidate(step: Step, attempt: _Attempt, only_compares: bool = False) -> Result:
     """Searches one WAL for the writes after the backup. Returns a failure if the WAL has diverged or has a gap."""
-    options = step.run.options
-    backup = args.get("src")
-    if backup:
-        args["src"] = snapshot_files.new_file()
-        save_outline(outline_of(backup, options.get("restore_keys", ())), args["src"])
-    args.update(state=state, committed=candidate.committed, patterns=options.get("restore_keys"))
-    if options["restore_until"] and options.get("restore_keys"):
-        args["source_entry"] = args["last_index"]
-    result = step.call(Call("member_replay", args, required=False, host=candidate.host))
+    host = attempt.candidate.host
+    if attempt.path:
+        result = step.call(_search_call(step, attempt, "", only_compares).optional().on(host))
+    else:
+        outline = snapshot_files.new_file()
+        save_outline(outline_of(attempt.src, step.run.options.get("restore_keys", ())), outline)
+        with step.staging(host) as staging:
+            result = _with_upload(
+                step, host, outline, staging, _search_call(step, attempt, staging.path, only_compares)
+            )
     if result.get("failed"):
         return result
     difference = result["difference"]
-    if backup and not difference:
-        difference = sample_difference(backup, HistorySample(**result["history"]))
+    if attempt.src and not difference:
+        difference = sample_difference(attempt.src, HistorySample(**result["history"]))
     if difference:
-        return _failed_result(point_in_time.other_history(candidate.log["directory"], difference))
+        return _failed_result(point_in_time.other_history(attempt.candidate.log["directory"], difference))
     if result["gap"]:
         start = step.run.snapshot_contents["raft_index"]
-        return _failed_result(point_in_time.wal_incomplete(start, args["last_index"], result["gap"]))
+        return _failed_result(point_in_time.wal_incomplete(start, attempt.last_index, result["gap"]))
     return result
 
 
-def _replay_candidate(
-    step: Step, candidate: Candidate, args: Result, choice: Choice, members: list[MemberProgress]
-) -> Result:
-    """Replays one WAL with the etcd binary or image of its host. Returns the result, which may be a failure."""
-    run = step.run.of(candidate.host)
-    if run.observed["version"]:
-        args["program"] = run.desired["binary"]
-    elif run.desired["image"]:
-        args["image"] = run.desired["image"]
-    else:
+def _search_call(step: Step, attempt: _Attempt, staging: str, only_compares: bool) -> Call[Result]:
+    """Returns the call that reads one WAL. `staging` has the outline of a backup that the host lacks."""
+    options = step.run.options
+    if only_compares:
+        return Call(member_replay_search.compare, log=attempt.log, path=attempt.path, staging=staging)
+    patterns = options.get("restore_keys") or []
+    return Call(
+        member_replay_search.search,
+        log=attempt.log,
+        last_index=attempt.last_index,
+        committed=attempt.candidate.committed,
+        path=attempt.path,
+        staging=staging,
+        patterns=patterns,
+        source_entry=attempt.last_index if options["restore_until"] and patterns else 0,
+    )
+
+
+def _with_upload(step: Step, host: str, file: str, staging: Staging, call: Call[Result]) -> Result:
+    """Uploads any file to the host, and makes the call there. Returns the result, or the failure of either."""
+    try:
+        if file:
+            snapshot_files.upload(step, host, file, staging)
+    except End as end:
+        return end.result
+    return step.call(call.optional().on(host))
+
+
+def _replay_candidate(step: Step, attempt: _Attempt, choice: Choice, members: t.Sequence[MemberProgress]) -> Result:
+    """Replays one WAL with the etcd binary or image of its host. Returns a failure, or the result with its `file`."""
+    host = attempt.candidate.host
+    run = step.run.of(host)
+    has_binary = bool(run.observed["version"])
+    if not (has_binary or run.desired["image"]):
         refusal = missing_binary(run)
         return _failed_result(point_in_time.with_drill(refusal) if choice.bundle else refusal)
-    sha256 = run.snapshot["snapshot"]["sha256"]
-    args.update(state="applied", sha256=sha256, only_keys=run.operation.copies_keys, keep_staged=True)
-    args.update(checkpoints=member_checkpoints(choice, candidate, members), accept=run.options["accept"])
-    if not run.operation.copies_keys:
-        args["harmless_size"] = quota.harmless_size(step.run)
-    with step.secret():
-        result = step.call(Call("member_replay", args, required=False, host=candidate.host))
+    with step.staging(host) as staging:
+        call = Call(
+            member_replay.apply,
+            log=attempt.log,
+            staging=staging.path,
+            sha256=run.snapshot["snapshot"]["sha256"],
+            last_index=attempt.last_index,
+            path=attempt.path,
+            program=run.desired["binary"] if has_binary else "",
+            image="" if has_binary else run.desired["image"],
+            only_keys=run.operation.copies_keys,
+            checkpoints=member_checkpoints(choice, attempt.candidate, members),
+            accept=run.options["accept"],
+            harmless_size=0 if run.operation.copies_keys else quota.harmless_size(step.run),
+        )
+        result = _with_upload(step, host, attempt.src, staging, call)
+        if not result.get("failed"):
+            return {**result, "file": snapshot_files.keep(host, staging)}
     if result.get("refusal", {}).get("code") == REPLAY_DIFFERS:
         # Another member may agree with the replay, but this one has acknowledged writes too.
         raise End(result)

@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import pytest
 import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.cluster_plan import plan_deployment
 
 from etcd_testbed import releases
 from tests.support.ansible_playbook import run
 
 from ..inventory_plugin.listing import InventoryFile
-from .driver import ensure, run_main, untouched
+from .driver import call_function, ensure, run_main, untouched
 
 
 @pytest.mark.etcd(size=1)
@@ -50,22 +51,15 @@ def test_restore_with_typed_forms_equals_the_clean_restore(cluster, tmp_path, mo
 @pytest.mark.etcd(size=1)
 def test_action_plugins_parse_key_value_text(cluster, tmp_path):
     backup = f"endpoints='{cluster.endpoints[0]}/, ' dest=' {tmp_path}/backups/' keep_days="
-    lease = {"name": "etcd", "directory": f"{tmp_path}/leases/", "last": "{{ lease | default('') }}"}
     tasks = [
         {"quorum.etcd.etcd_backup": f"{backup} keep=1.0"},
         {"quorum.etcd.etcd_backup": f"{backup} keep=yes", "ignore_errors": True},
-        {"quorum.etcd.etcd_host_lease": lease, "register": "lease"},
-        {"quorum.etcd.etcd_host_lease": {**lease, "ttl": "7m"}, "ignore_errors": True},
-        {"quorum.etcd.etcd_host_lease": {**lease, "state": "Absent"}},
     ]
     playbook = tmp_path / "play.yml"
     playbook.write_text(yaml.safe_dump([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
-    saved, bad_keep, taken, bad_ttl, released = (task.result for task in run([str(playbook)], tmp_path))
+    saved, bad_keep = (task.result for task in run([str(playbook)], tmp_path))
     assert [str(path) for path in (tmp_path / "backups").glob("*.db")] == [saved["snapshot"]["path"]]
     assert bad_keep["msg"].startswith("keep ")
-    assert bad_ttl["msg"].startswith("ttl ")
-    assert taken["holder"]
-    assert released["holder"] is None
 
 
 @pytest.mark.expensive
@@ -90,11 +84,11 @@ def test_inventory_parses_options_like_a_module(cluster, tmp_path):
 def test_rebuild_of_an_unknown_host_warns(cluster):
     data = {
         "state": "data",
-        "member_id": f"{cluster['etcd1'].member_id:X}",
+        "member_id": f"{cluster['etcd1'].member_id:x}",
         "cluster_id": ensure(cluster, name="etcd1")["cluster_id"],
     }
-    host = {"name": "etcd1", "peer_urls": cluster["etcd1"].peer_url, "running": "yes", "data_dir": data}
-    result = run_main("etcd_cluster_plan", {**cluster.connection, "hosts": [host], "rebuild": "ETCD1"})
+    host = {"name": "etcd1", "peer_urls": [cluster["etcd1"].peer_url], "running": True, "data_dir": data}
+    result = call_function(plan_deployment, connection=cluster.connection, hosts=[host], rebuild=["ETCD1"])
     assert not result.changed
     assert "ETCD1" in result.warnings
 

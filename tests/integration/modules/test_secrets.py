@@ -23,6 +23,7 @@ from typing import Any
 import pytest
 import trustme
 import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.runner import Request, run_requests
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import PARTIAL_SUFFIX
 
 from etcd_testbed import Cluster
@@ -102,7 +103,7 @@ def test_no_secret_is_in_a_command_line_or_in_a_file_that_is_left(tmp_path_facto
 WITH_SECRETS: dict[str, dict[str, Any]] = {
     "etcd_member": {**NOBODY_LISTENS, "password": PASSWORD, "name": "n1", "state": "absent"},
     "etcd_authentication": {**NOBODY_LISTENS, "password": PASSWORD, "root_password": PASSWORD},
-    "etcd_ca_info": {"path": "/nonexistent", "passphrase": PASSWORD, "decrypted_keys": {"ca": KEY}},
+    "etcd_ca_extend": {"path": "/nonexistent", "passphrase": PASSWORD, "key_content": KEY},
 }
 
 
@@ -111,6 +112,20 @@ def test_no_secret_is_in_the_log_of_the_host(log_of_the_host: list[str], module:
     run_main(module, WITH_SECRETS[module])
     assert "Invoked" in str(log_of_the_host)
     assert not [secret for secret in TELLING if secret.decode() in str(log_of_the_host)]
+
+
+def test_no_secret_of_a_function_is_in_its_result_or_in_the_log_of_the_host(log_of_the_host: list[str], tmp_path: Path):
+    calls: dict[str, dict[str, Any]] = {
+        "ca_info.read_cas": {"path": str(tmp_path), "decrypted_keys": {"ca": KEY}},
+        "ca_files.write_cas": {"keys": {str(tmp_path / "ca.key"): KEY}, "mode": "0600"},
+    }
+    requests = [
+        Request(name=name, args={**args, "passphrase": PASSWORD}, check_mode=False, required=True)
+        for name, args in calls.items()
+    ]
+    results = run_requests(requests, "playbook", logs=True)
+    assert log_of_the_host == ["Invoked ca_files.write_cas"]
+    assert not [secret for secret in TELLING if secret.decode() in results]
 
 
 @pytest.mark.etcd(size=1)

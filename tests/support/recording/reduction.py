@@ -8,21 +8,22 @@ from __future__ import annotations
 import json
 import re
 
-from tests.support.module_results import SAME_KEYS_AS, WRITTEN, result_name
+from tests.support.module_results import SAME_KEYS_AS, WRITTEN, variant
 
 _PEM = re.compile(r"-----BEGIN ([A-Z ]+)-----.*?-----END \1-----")
 _CONTROLLER_FOLDER = re.compile(r'/[^\s"]*quorum-etcd-recording-\w+')
 # The lease's holder describes the controller.
 _HOLDER = {"host": "controller", "user": "user", "boot_id": "boot", "pid_namespace": "pid:[1]"}
-_NOT_KEPT = ("_ansible_parsed", "ansible_facts", "ansible_parsed", "deprecations", "failed", "invocation", "warnings")
+_NOT_KEPT = ("failed", "warnings")
 
 
 def reduce_calls(calls):
     """Returns the results by module and variant, each from the first successful call, preferably a real one on n1."""
     names, results = _stable_names(calls), {}
     for call in sorted(calls, key=_preference_key):
-        module, result = call["module"].rpartition(".")[2], call["result"]
-        name = result_name(module, call["args"])
+        module, _dot, function = call["name"].partition(".")
+        result = call["result"]
+        name = variant(module, function, call["args"]) or "default"
         has_substitute = module in WRITTEN or f"{module} {name}" in {*WRITTEN, *SAME_KEYS_AS}
         if not has_substitute and not result.get("failed"):
             results.setdefault(module, {}).setdefault(name, _anonymize(result, names))

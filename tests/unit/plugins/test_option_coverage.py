@@ -28,20 +28,13 @@ from tests.support.documentation import ROOT, argument_spec
 MODULES = {path.stem for path in (ROOT / "plugins" / "modules").glob("[!_]*.py")}
 CHANGE_NO_DATA = {
     "etcd_alarm_info",
-    "etcd_ca_info",
     "etcd_certificate_check",
     "etcd_cluster_info",
-    "etcd_cluster_plan",
     "etcd_data_dir_info",
-    "etcd_host_info",
-    "etcd_recovery_plan",
-    "etcd_served_certificate",
     "given_certificate_check",
-    "member_discovery_info",
-    "member_preflight",
+    "host_functions",  # It only runs the functions that it is given, which have their own tests.
     "role_options",
-    "role_step",  # It only calls other modules. The step tests assert their arguments.
-    "role_summary",
+    "role_step",  # It only calls functions and other modules. The step tests assert their arguments.
     "show",
 }
 

@@ -38,6 +38,11 @@ def is_masked(value: t.Any, secret: str) -> bool:
     return secret in str(value)
 
 
+def was_masked(value: object) -> bool:
+    """Returns whether a value of a module's result has the text with which Ansible masks a secret."""
+    return any(is_masked(value, mask) for mask in ("********", "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"))
+
+
 def join_settings_check(identity: Identity, secrets: t.Sequence[str]) -> MemberCheck:
     """Returns a check that refuses if one of the secrets would be masked in the member's initial settings."""
 

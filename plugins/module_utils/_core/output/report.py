@@ -15,6 +15,15 @@ from ..state.steps import Step
 
 if t.TYPE_CHECKING:
     from ..deploy.move import Move
+    from ..records.cluster import (
+        ClusterData,
+        JoinSettings,
+        MemberData,
+        MemberIdentity,
+        MemberProgress,
+        MoveData,
+        QuorumData,
+    )
     from ..refusals.check_table import CheckResult
 
 Data = t.Dict[str, t.Any]
@@ -28,7 +37,7 @@ def role_of(cluster: Cluster, member: Member) -> str:
     return "voter"
 
 
-def quorum_data(quorum: Quorum) -> Data:
+def quorum_data(quorum: Quorum) -> QuorumData:
     return {
         "voters": quorum.voters,
         "size": quorum.size,
@@ -37,12 +46,15 @@ def quorum_data(quorum: Quorum) -> Data:
     }
 
 
-def member_data(cluster: Cluster, member: Member) -> Data:
+def _identity_data(member_id: int, name: str | None, peer_urls: t.Sequence[str]) -> MemberIdentity:
+    # The record describes a member that exists. One that is only planned has no ID, and may have no name.
+    return t.cast("MemberIdentity", {"id": _hex_id_or_none(member_id), "name": name, "peer_urls": list(peer_urls)})
+
+
+def member_data(cluster: Cluster, member: Member) -> MemberData:
     """Returns a member's identity, role and health, for a module result."""
     return {
-        "id": _hex_id_or_none(member.member_id),
-        "name": member.name,
-        "peer_urls": list(member.peer_urls),
+        **_identity_data(member.member_id, member.name, member.peer_urls),
         "client_urls": list(member.client_urls),
         "is_learner": member.is_learner,
         "role": role_of(cluster, member),
@@ -52,32 +64,32 @@ def member_data(cluster: Cluster, member: Member) -> Data:
     }
 
 
-def member_status_data(cluster: Cluster, member: Member) -> Data:
+def member_status_data(cluster: Cluster, member: Member) -> MemberProgress:
     """Returns a member's identity, health and status. The status fields are None if the member did not respond."""
-    data = member_data(cluster, member)
     status = cluster.status_of(member.member_id)
-    data.update(
-        reachable=status is not None,
-        error=None,
-        version=None,
-        storage_version=None,
-        leader=None,
-        raft_term=None,
-        raft_index=None,
-        raft_applied_index=None,
-        raft_lag=None,
-        progress=None,
-        receiving_snapshot=cluster.is_receiving_snapshot(member.member_id),
-        revision=None,
-        db_size=None,
-        db_size_in_use=None,
-        db_size_quota=None,
-        db_quota_used=None,
-        feature_gates=None,
-        alarms=[alarm.kind for alarm in alarms_of(cluster) if alarm.member_id == member.member_id],
-    )
+    data: MemberProgress = {
+        **member_data(cluster, member),
+        "reachable": status is not None,
+        "error": None,
+        "version": None,
+        "storage_version": None,
+        "leader": None,
+        "raft_term": None,
+        "raft_index": None,
+        "raft_applied_index": None,
+        "raft_lag": None,
+        "progress": None,
+        "receiving_snapshot": cluster.is_receiving_snapshot(member.member_id),
+        "revision": None,
+        "db_size": None,
+        "db_size_in_use": None,
+        "db_size_quota": None,
+        "db_quota_used": None,
+        "feature_gates": None,
+        "alarms": [alarm.kind for alarm in alarms_of(cluster) if alarm.member_id == member.member_id],
+    }
     if status:
-        data.update(_status_data(cluster, status))
+        data = _with_status(data, cluster, status)
     error = cluster.status_error_of(member.member_id)
     if error:
         data["error"] = {"code": error.code, "message": error.message}
@@ -89,9 +101,10 @@ def member_status_data(cluster: Cluster, member: Member) -> Data:
     return data
 
 
-def _status_data(cluster: Cluster, status: Status) -> Data:
-    """Returns the result fields from a member's status. The quota is left out if it is unknown or disabled."""
-    data: Data = {
+def _with_status(member: MemberProgress, cluster: Cluster, status: Status) -> MemberProgress:
+    """Returns a member's result with the fields from its status. The quota stays None if it is unknown or disabled."""
+    data: MemberProgress = {
+        **member,
         "version": status.version,
         "storage_version": status.storage_version or None,
         "leader": _hex_id_or_none(status.leader_id),
@@ -125,18 +138,11 @@ def health_data(health: EndpointHealth) -> Data:
     }
 
 
-def step_data(step: Step) -> Data:
-    return {
-        "action": step.action,
-        "member": {
-            "id": _hex_id_or_none(step.member_id),
-            "name": step.name or None,
-            "peer_urls": list(step.peer_urls),
-        },
-    }
+def step_data(step: Step) -> MoveData:
+    return {"action": step.action, "member": _identity_data(step.member_id, step.name or None, step.peer_urls)}
 
 
-def move_data(move: Move) -> Data:
+def move_data(move: Move) -> MoveData:
     """Returns a move of a deployment for a module result, in the same format as `step_data`."""
     return step_data(Step(move.action, move.member_id, move.name, move.peer_urls))
 
@@ -181,7 +187,7 @@ def refusal_data(refusal: Refusal) -> Data:
     return data
 
 
-def _optional_quorum_data(quorum: Quorum | None) -> Data | None:
+def _optional_quorum_data(quorum: Quorum | None) -> QuorumData | None:
     return quorum_data(quorum) if quorum else None
 
 
@@ -194,7 +200,7 @@ def _progress_data(progress: Progress) -> Data:
     }
 
 
-def cluster_data(cluster: Cluster) -> Data:
+def cluster_data(cluster: Cluster) -> ClusterData:
     leader = member_data(cluster, cluster.leader) if cluster.leader else None
     return {
         "cluster_id": hex_id(cluster.cluster_id),
@@ -204,7 +210,7 @@ def cluster_data(cluster: Cluster) -> Data:
     }
 
 
-def joining_data(cluster: Cluster, joiner: Member | None, joiner_name: str) -> Data:
+def joining_data(cluster: Cluster, joiner: Member | None, joiner_name: str) -> JoinSettings:
     """Returns the settings for a member's first start. Without a joining member, `environment` is empty."""
     variables = environment(cluster, joiner, joiner_name) if joiner is not None else {}
     return {
@@ -214,7 +220,7 @@ def joining_data(cluster: Cluster, joiner: Member | None, joiner_name: str) -> D
     }
 
 
-def diff_data(before: Cluster, after: Cluster) -> Data:
+def diff_data(before: Cluster, after: Cluster) -> dict[str, str]:
     return {"before": cluster_text(before), "after": cluster_text(after)}
 
 

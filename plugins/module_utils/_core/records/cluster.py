@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The results of etcd_cluster_info, etcd_cluster_plan and etcd_member."""
+"""The results of the functions that read, plan or change a cluster."""
 
 from __future__ import annotations
 
@@ -18,17 +18,34 @@ class MemberIdentity(t.TypedDict):
 class MemberData(MemberIdentity):
     client_urls: list[str]
     is_learner: bool
+    role: str
+    started: bool
     healthy: bool
+    # Why the member is unhealthy; empty if it is healthy.
+    reason: str
 
 
 class MemberProgress(MemberData):
-    """A member as etcd_cluster_info reports it."""
+    """A member as etcd_cluster_info reports it. The status fields are None if the member did not respond."""
 
     reachable: bool
+    error: dict[str, str] | None
+    version: str | None
+    storage_version: str | None
+    leader: str | None
+    raft_term: int | None
+    raft_index: int | None
     raft_applied_index: int | None
+    raft_lag: int | None
+    progress: int | None
+    receiving_snapshot: bool
     revision: int | None
     db_size: int | None
     db_size_in_use: int | None
+    db_size_quota: int | None
+    db_quota_used: int | None
+    feature_gates: list[str] | None
+    alarms: list[str]
 
 
 class MoveData(t.TypedDict):
@@ -71,34 +88,51 @@ class RaftSnapshot(t.TypedDict):
     snapshot_count: int
 
 
-class Membership(t.TypedDict):
-    """The return values of every module that reads the cluster state."""
+class ClusterData(t.TypedDict):
+    """The members of a cluster. `quorum` and `cluster_id` are None in the plan for a cluster that does not respond."""
 
-    changed: bool
     members: list[MemberData]
+    leader: MemberData | None
     quorum: QuorumData | None
     cluster_id: str | None
 
 
-class StatusData(Membership):
+class Membership(ClusterData):
+    """The return values of every function that reads the cluster state."""
+
+    changed: bool
+
+
+class PlannedMoves(t.TypedDict, total=False):
+    # Only with `desired_members`.
+    plan: list[MoveData]
+
+
+class StatusData(Membership, PlannedMoves):
     """The members and health of a cluster, as etcd_cluster_info returns them."""
 
     healthy: bool
     has_quorum: bool
     concerns: list[Concern]
     findings: list[FindingData]
-    plan: list[MoveData]
 
 
-class Added(Membership):
-    """The result of etcd_member for a new member, with the environment variables for its first start."""
+class JoinSettings(t.TypedDict):
+    """The settings for a member's first start. `environment` is empty if no member is joining."""
 
-    member: MemberData
+    initial_cluster: str
+    initial_cluster_state: str
     environment: dict[str, str]
 
 
+class Added(Membership, JoinSettings):
+    """The result of etcd_member for a new member."""
+
+    member: MemberData
+
+
 class PlanData(Membership):
-    """The actions that bring a cluster to its desired state, as etcd_cluster_plan returns them."""
+    """The actions that bring a cluster to its desired state, as `plan_deployment` returns them."""
 
     healthy: bool
     text: str

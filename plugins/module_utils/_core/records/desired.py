@@ -10,15 +10,45 @@ import typing as t
 from .discovery import Data, SupervisorData
 
 
-class FileData(t.TypedDict, total=False):
-    """A file or directory to create, or a file to move from `source`."""
+class PathData(t.TypedDict, total=False):
+    """A path on a host, with its owner, group and mode."""
 
     path: str
-    content: str
-    source: str
+    # Names or numeric IDs. Both default to root.
     owner: str
     group: str
+    # In octal. The default is 0755 for a directory, and 0644 for a file.
     mode: str
+
+
+class DirectoryData(PathData, total=False):
+    """A directory to create. Missing parents are created world-readable."""
+
+    # Whether to delete everything in it other than the requested files.
+    exclusive: bool
+
+
+class FileData(PathData, total=False):
+    """A file to write. A symbolic link at its path is replaced, not followed. A secret content is passed separately."""
+
+    content: str
+    # Binary content in Base64, which the diff does not show.
+    program: str
+
+
+class RenameData(t.TypedDict):
+    """A file to move to `path`, on the same file system. It is skipped if an earlier run has moved it."""
+
+    source: str
+    path: str
+
+
+class AccountData(t.TypedDict):
+    """A system account that cannot log in. Its home is not created, and an existing user or group is not changed."""
+
+    user: str
+    group: str
+    home: str
 
 
 class KeyPair(t.TypedDict):
@@ -71,7 +101,7 @@ class Storage(t.TypedDict):
 
     disks: list[str]
     custom_wal_dir: str
-    directories: list[FileData]
+    directories: list[DirectoryData]
     private_paths: list[str]
     data_paths: list[str]
     unfinished_marker: FileData

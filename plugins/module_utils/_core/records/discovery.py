@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The result of member_discovery_info.
+"""The result of host_discovery.discover.
 
 Like the other records in this package, these describe JSON, and have only the keys that the role's rules read.
 """
@@ -10,14 +10,16 @@ from __future__ import annotations
 
 import typing as t
 
-# Free-form values, such as etcd settings and module arguments.
+# Free-form values, such as etcd settings and the arguments of a call.
 Data = t.Dict[str, t.Any]
 
 
 class SupervisorData(t.TypedDict):
     """The systemd unit or other supervisor that starts an etcd process."""
 
+    # systemd, static_pod or none.
     kind: str
+    # The name of the unit, or the path of the manifest.
     name: str
 
 
@@ -55,16 +57,20 @@ class InstanceData(t.TypedDict, total=False):
     """An etcd instance that was discovered on a host. The dictionary is empty if there is none."""
 
     supervisor: SupervisorData
+    # k3s or RKE2 for the etcd of these distributions, otherwise empty.
     distribution: str
     managed: bool
     running: bool
     enabled: bool
     settings: dict[str, str]
+    # The database and WAL files that were deleted, moved or replaced while the process has them open.
     detached: list[str]
     problem: str
     image: str
     unit_binary: str
+    # The files and symbolic links whose replacement would change the binary. Empty if they are unknown.
     binary_paths: list[str]
+    # For a stopped unit, the units whose start also starts it.
     started_by: list[str]
     # The variables in files that the role does not control, as (file, variable, value). The value is None for a
     # variable in a systemd drop-in, which applies only if the role's own files do not set it.
@@ -123,17 +129,26 @@ class LastRun(t.TypedDict):
 
 
 class Discovery(t.TypedDict, total=False):
-    """The etcd instances and host facts that member_discovery_info returns; empty for an unreachable host."""
+    """The etcd instances and host facts that a discovery returns; empty for an unreachable host."""
 
     instances: list[InstanceData]
+    # What may run a member, but has settings that cannot be determined. `problem` has the cause.
     unknown: list[InstanceData]
+    # The `binary_paths` of each unit that runs etcd but no member, such as a gRPC proxy.
     proxies: dict[str, list[str]]
+    # The timers of other tools whose services mention etcd.
     timers: list[str]
     masked: list[str]
+    # The unit files of other tools that have the names of the role's timers and their services.
     backup_units: list[str]
+    # The path of the role's etcdctl script for each unit. Empty if it cannot be installed.
     scripts: dict[str, str]
+    # The requested directories that hold a database with keys.
     data_dirs: list[str]
+    # None unless the role has configured a member with an address that the host still has, and that is neither
+    # loopback nor IPv6 link-local.
     address: str | None
+    # The host's `addresses`, the `routes` of its main table, and its `local` networks. None if they cannot be queried.
     interfaces: Data | None
     system: System
     lease: LastRun | None

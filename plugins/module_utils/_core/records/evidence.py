@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The return value `evidence` of etcd_host_info, from which failures are diagnosed.
+"""The field `evidence` of an inspection, from which failures are diagnosed.
 
 Times in text form are in UTC, and sort by date.
 """
@@ -11,6 +11,27 @@ from __future__ import annotations
 import typing as t
 
 from .cluster import MemberIdentity
+
+
+class EvidenceRequest(t.TypedDict):
+    """The logs, URLs and certificates to examine."""
+
+    # The systemd unit and the static pod whose logs are read. Each may be empty.
+    unit: str
+    manifest: str
+    log_files: list[str]
+    # The peer URLs on which the member is to listen, and those of the other members, to which the host connects.
+    listen_urls: list[str]
+    probe_urls: list[str]
+    # The paths `certificate`, `key` and `ca_cert` for these connections, and the seconds to wait for them.
+    probe_files: t.Mapping[str, object]
+    timeout: float
+    # The path of each certificate's key, if it has one.
+    certificates: dict[str, str | None]
+    # A file beside which the client certificates of other tools are read too, or empty.
+    clients_beside: str
+    # Whether to read the WAL's span even if the member is running.
+    wal_span: bool
 
 
 class Crash(t.TypedDict):

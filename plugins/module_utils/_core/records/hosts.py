@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The results of etcd_host_info and member_change."""
+"""The results of host_info and member_change, and the nested arguments of host_info and host_lease."""
 
 from __future__ import annotations
 
@@ -11,36 +11,84 @@ from .discovery import Data
 from .evidence import EvidenceData
 
 
+class _CertificatePath(t.TypedDict):
+    path: str
+
+
+class RequiredCertificate(_CertificatePath, total=False):
+    """The requirements for an installed certificate. It is due for renewal if it misses one."""
+
+    names: list[str]
+    # The default is 30.
+    renew_before_days: float
+    # The path of the matching private key.
+    key: str
+    # ECDSA or RSA.
+    key_type: str
+    # The PEM certificate of the issuer.
+    ca: str
+    # The user's own PEM certificate, which replaces the requirements for names, lifetime, key type and issuer.
+    given: str
+    # The SHA-256 checksum of its private key.
+    given_key: str
+
+
+class InspectedJob(t.TypedDict):
+    """A scheduled job's timer file, and the directory of its status file."""
+
+    name: str
+    timer: str
+    directory: str
+
+
+class FlushPaths(t.TypedDict, total=False):
+    """What to write to disk, so that it survives a power loss."""
+
+    # Files and directories. For a missing one, its absence is written.
+    paths: list[str]
+    # Directories, each with everything in it.
+    trees: list[str]
+
+
 class DataDirData(t.TypedDict):
     path: str
     wal_dir: str
+    # absent, empty (also after a failed first start), data, incomplete (a database or a WAL without the other), staged
+    # (by an interrupted restore) or unreadable. `reason` explains the last three.
     state: str
     member_id: str | None
     cluster_id: str | None
+    # Both are None while etcd runs. etcd before 3.6 has no storage version.
+    storage_version: str | None
+    cluster_version: str | None
     reason: str | None
 
 
 class Past(t.TypedDict):
     """The traces of an earlier deployment on a host: its directories, and whether they hold data."""
 
+    # The member's settings, unit and certificate files that exist.
+    files: list[str]
     unfinished: bool
     # The directories that the installed settings file names.
     data_dir: str | None
     wal_dir: str | None
     holds_data: bool
     holds_log: bool
+    # None if they are unknown, as with a configuration file.
     process_data_dir: str | None
     process_wal_dir: str | None
 
 
 class HostData(t.TypedDict):
-    """A host's member name, URLs, data and service state, in the form that etcd_cluster_plan takes as input."""
+    """A host's member name, URLs, data and service state, in the form that the planner takes as input."""
 
     name: str
     peer_urls: list[str]
     client_urls: list[str]
     data_dir: DataDirData
     running: bool
+    # The environment variables that need a restart, and `etcd` if the binary was replaced. No bootstrap variables.
     outdated: list[str]
     # The old and the new value of each setting.
     changes: dict[str, list[str | None]]
@@ -51,7 +99,14 @@ class HostData(t.TypedDict):
     raft_files: Data | None
 
 
-class ServiceData(t.TypedDict):
+class _UnitFileFields(t.TypedDict, total=False):
+    """The fields that a service has only if its unit has a file."""
+
+    # The unit's hardening directives, without those of drop-ins.
+    hardening: list[str]
+
+
+class ServiceData(_UnitFileFields):
     """The state of a member's service, and the units that depend on it."""
 
     known: bool
@@ -59,12 +114,15 @@ class ServiceData(t.TypedDict):
     masked: bool
     enabled: bool
     need_daemon_reload: bool
+    # The active units that stop with the service, and those that a run has stopped so and not started again.
     dependents: list[str]
     dependents_recorded: bool
+    # The QUORUM_ETCD_* variables of the process, which identify the unit and the CAs that it was started with.
     marks: dict[str, str]
+    # Whether a restart would start what is running, so that a trial start could find nothing new. False if unknown.
     unchanged_since_start: bool
-    # The unit's hardening directives. Present only if the unit has a file.
-    hardening: list[str]
+    # Whether systemd can filter system calls, which it cannot in an unprivileged container.
+    sandboxing: bool
 
 
 class Disk(t.TypedDict):
@@ -75,7 +133,7 @@ class Disk(t.TypedDict):
     free: int | None
     free_inodes: int | None
     read_only: bool
-    # The name of the error of a test write, such as EIO.
+    # The name of the error of a test write, such as EIO, or ETIMEDOUT if it hangs. Check mode writes too.
     write_error: str | None
     # None if the database is on another file system.
     database_size: int | None
@@ -95,17 +153,24 @@ class Installed(t.TypedDict):
     user: bool
     group: bool
     not_held: list[str]
+    # The path of the host's Python interpreter.
+    python: str
 
 
 class CertificateData(t.TypedDict):
     path: str
+    # The reason for a renewal.
     due: str | None
+    given: str | None
+    # Whether it is readable, has not expired and matches its key.
     usable: bool
 
 
 class ExpiringData(t.TypedDict):
     path: str
     ca: bool
+    common_name: str
+    # Negative once it has expired.
     days: int
 
 
@@ -177,15 +242,16 @@ class HostHistory(t.TypedDict):
     set_aside_ids: list[str]
     revision: int | None
     compacted_revision: int | None
+    # The voters that Raft's configuration has as learners, unless a snapshot or the WAL shows their promotion.
     lost_votes: list[str]
+    # None if the newest Raft snapshot is unreadable, or the WAL is needed for `lost_votes` and is unreadable.
     snapshot_voters: list[str] | None
 
 
-class Observed(t.TypedDict):
-    """The state of a host, as etcd_host_info returns it."""
+class HostState(t.TypedDict):
+    """The fields that every inspection of a host returns."""
 
     host: HostData
-    history: HostHistory
     service: ServiceData
     disks: list[Disk]
     trust: Trust | None
@@ -202,6 +268,12 @@ class Observed(t.TypedDict):
     jobs: Data
     evidence: EvidenceData | None
     time: float
+
+
+class Observed(HostState):
+    """The state of a host as the role inspects it, which includes its history."""
+
+    history: HostHistory
     # The step adds the controller's clock before and after an inspection with evidence.
     requested: list[float]
 

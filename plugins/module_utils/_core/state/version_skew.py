@@ -11,6 +11,13 @@ from .model import Cluster
 from .versions import format_minor, minor_of, parse
 
 
+class VersionsData(t.TypedDict):
+    cluster_version: str | None
+    # The number of responding members that run each version.
+    versions: dict[str, int]
+    downgrade: dict[str, bool | str | None]
+
+
 def version_counts(cluster: Cluster) -> tuple[tuple[str, int], ...]:
     """Returns (version, member count) pairs for the responding members, oldest version first."""
     versions = cluster.versions
@@ -18,7 +25,7 @@ def version_counts(cluster: Cluster) -> tuple[tuple[str, int], ...]:
     return tuple((version, versions.count(version)) for version in oldest_first)
 
 
-def versions_data(cluster: Cluster) -> dict[str, t.Any]:
+def versions_data(cluster: Cluster) -> VersionsData:
     """Returns the version and downgrade fields of a module result."""
     return {
         "cluster_version": cluster.cluster_version or None,

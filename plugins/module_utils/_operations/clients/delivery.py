@@ -22,6 +22,7 @@ from ..host.system_facts import find_user
 from ..host.user_command import run_user_command
 from ..service.dependencies import without_starting_etcd
 from ..service.static_pod import StaticPod
+from .credentials import secret_texts
 
 # Exists from before the first file changes until the client has been reloaded.
 RELOAD_MARKER = ".reload-pending"
@@ -61,6 +62,7 @@ class Delivery:
         self._client = client
         self._run = run
         self._files = _desired_files(client)
+        self._secrets = secret_texts(client.directory, client.secrets)
         self._reload_marker = f"{client.directory}/{RELOAD_MARKER}"
         self._manifest, self._new_manifest = _manifests(client)
         exists = os.path.isdir(client.directory)
@@ -126,7 +128,7 @@ class Delivery:
     def _reload(self, seconds: float) -> str | None:
         """Runs the client's reload command, or restarts its static pod. Returns why the command failed, or None."""
         if not self._manifest:
-            return run_user_command(without_starting_etcd(self._run, self._client.reload_command), seconds, _IF_SLOW)
+            return self._run_command(without_starting_etcd(self._run, self._client.reload_command), seconds)
         pod = StaticPod(self._client.manifest)
         if self._manifest == self._new_manifest:
             pod.restart(seconds)
@@ -134,16 +136,20 @@ class Delivery:
             pod.replace(self._new_manifest, seconds)
         return None
 
+    def _run_command(self, command: t.Sequence[str], seconds: float) -> str | None:
+        """Runs one of the client's commands. Returns why it failed, without the client's secrets, or None."""
+        return run_user_command(command, seconds, _IF_SLOW, self._secrets)
+
     def _is_healthy(self, seconds: float) -> bool:
         """Returns whether the client has a health command, and that command succeeds."""
         command = self._client.health_command
-        return bool(command) and not run_user_command(command, seconds, _IF_SLOW)
+        return bool(command) and not self._run_command(command, seconds)
 
     def _wait_until_healthy(self, seconds: float) -> str | None:
         """Repeats the client's health command, if any, until it succeeds. Returns None, or why it timed out."""
         deadline = time.monotonic() + seconds
         while self._client.health_command:
-            problem = run_user_command(self._client.health_command, max(deadline - time.monotonic(), 1), _IF_SLOW)
+            problem = self._run_command(self._client.health_command, max(deadline - time.monotonic(), 1))
             if not problem:
                 break
             if time.monotonic() >= deadline:

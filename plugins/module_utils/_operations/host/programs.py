@@ -20,7 +20,7 @@ Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
 _DIRECTORIES = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin", "/opt/bin", "/snap/bin")
 _TIMEOUT_SECONDS = 60
 # The exit code of a shell for a missing program.
-_NOT_RUN = 127
+NOT_RUN = 127
 
 
 def search_path() -> str:
@@ -60,7 +60,7 @@ def run_program(command: list[str], seconds: float | None = _TIMEOUT_SECONDS) ->
     try:
         done = execute(command, seconds, subprocess.PIPE, environment)
     except (OSError, subprocess.TimeoutExpired) as error:
-        return _NOT_RUN, "", str(error)
+        return NOT_RUN, "", str(error)
     return done.returncode, done.stdout, done.stderr
 
 

@@ -13,20 +13,24 @@ import typing as t
 from .programs import execute
 
 _OUTPUT_BYTES = 500
+# Secrets are masked in more than is shown, so that the cut leaves no part of one.
+_MASKED_BYTES = 1 << 16
+_MASK = b"********"
 
 
-def run_user_command(arguments: t.Sequence[str], seconds: float, if_slow: str) -> str | None:
+def run_user_command(
+    arguments: t.Sequence[str], seconds: float, if_slow: str, secrets: t.Iterable[str] = ()
+) -> str | None:
     """Runs a command for at most `seconds`. Returns why it failed, or None if it succeeded.
 
     The text omits the arguments, which may contain secrets. `if_slow` is the advice to add after a timeout.
+    `secrets` are masked in the command's output.
     """
     try:
         # A pipe could be held open by a process that the command leaves behind.
         with tempfile.TemporaryFile() as output:
             problem = _run_with_timeout(arguments, output, seconds, if_slow)
-            size = output.seek(0, os.SEEK_END)
-            output.seek(max(0, size - _OUTPUT_BYTES))
-            tail = " ".join(output.read().decode("utf-8", "replace").split())
+            tail = _masked_tail(output, secrets)
     except OSError as error:
         return f"{arguments[0]} cannot be started: {error.strerror}. Install it, or correct the command."
     if not problem:
@@ -35,6 +39,17 @@ def run_user_command(arguments: t.Sequence[str], seconds: float, if_slow: str) -
     if tail:
         message += f" Its output ends with: {tail}"
     return message
+
+
+def _masked_tail(output: t.IO[bytes], secrets: t.Iterable[str]) -> str:
+    """Returns the end of a command's output on one line, without the secrets."""
+    size = output.seek(0, os.SEEK_END)
+    output.seek(max(0, size - _MASKED_BYTES))
+    data = output.read()
+    # One secret may contain another.
+    for secret in sorted(secrets, key=len, reverse=True):
+        data = data.replace(secret.encode(), _MASK)
+    return " ".join(data[-_OUTPUT_BYTES:].decode("utf-8", "replace").split())
 
 
 def _run_with_timeout(arguments: t.Sequence[str], output: t.IO[bytes], seconds: float, if_slow: str) -> str:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from ..._core.records.desired import FileData
 from ..._core.records.snapshots import EarlierRestores, RestoreRecord
 from ..backup.catalog import saved_replays
 from ..backup.past_revisions import restored_revision
@@ -25,7 +26,7 @@ _FORMAT = StoredFormat(
 )
 
 
-def record_file(directory: str, record: RestoreRecord) -> dict[str, str]:
+def record_file(directory: str, record: RestoreRecord) -> FileData:
     """Returns the path and the JSON content of the file in which a host records a staged restore."""
     fields = {name: value for name, value in record.items() if value != 0}
     return {"path": f"{directory}/{record['cluster_id']}.json", "content": _FORMAT.encode(fields)}

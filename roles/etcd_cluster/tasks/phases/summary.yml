@@ -1,5 +1,5 @@
 ---
 - name: Show the summary
-  quorum.etcd.role_summary:
+  quorum.etcd.role_step: {name: reports.summarize}
   register: etcd_cluster__history
   run_once: true

@@ -1,10 +1,7 @@
 ---
 # The contents of the files on a host.
 
-etcd_cluster__environment: >-
-  {{ etcd_cluster__desired.settings
-     | quorum.etcd.settings_as_environment(etcd_cluster__desired.version or etcd_cluster__observed.version)
-     | combine(lookup('quorum.etcd.role_value', 'extra_environment')) }}
+etcd_cluster__environment: "{{ lookup('quorum.etcd.role_value', 'environment') }}"
 etcd_cluster__settings_text: "{{ lookup('ansible.builtin.template', 'etcd.env.j2') }}"
 etcd_cluster__needrestart_text: "{{ lookup('ansible.builtin.template', 'needrestart.conf.j2') }}"
 
@@ -19,7 +16,7 @@ etcd_cluster__unit_mark: >-
   {{ etcd_cluster__unmarked_unit
      | regex_search('(?s)\n\[Service\].*(?=\n\[Install\])') | hash('sha256') | truncate(16, true, '') }}
 
-etcd_cluster__job_program: "{{ lookup('quorum.etcd.backup_program') }}"
+etcd_cluster__job_program: "{{ lookup('quorum.etcd.role_value', 'job_program') }}"
 etcd_cluster__job_units:
   - name: backup
     texts: >-
@@ -40,10 +37,6 @@ etcd_cluster__job_units:
 
 # Certificates are world-readable on the hosts, so the lookup removes everything else in their files, such as a key.
 etcd_cluster__given_certificates: >-
-  {{ query('quorum.etcd.pem', etcd_cluster__options.server_cert, etcd_cluster__options.peer_cert,
-           etcd_cluster__options.client_cert, kind='certificate')
-     if etcd_cluster__desired.given_certificates else [] }}
+  {{ lookup('quorum.etcd.role_value', 'given_certificates') if etcd_cluster__desired.given_certificates else [] }}
 etcd_cluster__given_keys: >-
-  {{ query('quorum.etcd.pem', etcd_cluster__options.server_key, etcd_cluster__options.peer_key,
-           etcd_cluster__options.client_key, kind='key')
-     if etcd_cluster__desired.given_certificates else [] }}
+  {{ lookup('quorum.etcd.role_value', 'given_keys') if etcd_cluster__desired.given_certificates else [] }}

@@ -27,7 +27,8 @@ etcd_cluster__inventory_dirs: >-
   {{ groups[etcd_cluster_group | string | trim] | default([]) | map('extract', hostvars, 'inventory_dir')
      | map('default', '', true) | select('match', '/') | unique | list }}
 etcd_cluster__inventory_paths: >-
-  {{ etcd_cluster__inventory_dirs[0] | quorum.etcd.inventory_paths(ansible_inventory_sources, etcd_cluster_name) }}
+  {{ lookup('quorum.etcd.role_value', 'inventory_paths',
+            etcd_cluster__inventory_dirs[0], ansible_inventory_sources, etcd_cluster_name) }}
 etcd_cluster__beside_inventory: "{{ etcd_cluster__inventory_paths.files }}"
 # A remote CA host has no inventory directory to avoid, and the controller cannot see which of its directories exist.
 etcd_cluster__default_ca_dir: >-

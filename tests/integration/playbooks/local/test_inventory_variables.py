@@ -1,13 +1,15 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""inventory_variables, checked with what Ansible then reads."""
+"""The variables that an adoption saves, checked with what Ansible then reads."""
 
 from __future__ import annotations
 
 import json
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inventory_variables import save_variables
 
 from tests.support.ansible_playbook import run
 
@@ -24,16 +26,14 @@ EXISTING = {
 UNUSABLE = {"flow": '{"kept": 1}\n', "ended": "kept: 1\n...\n"}
 
 
-def play(folder, hosts, task, *options):
+def play(folder, hosts, task):
     (folder / "hosts").write_text("".join(f"{host} ansible_connection=local\n" for host in hosts))
     (folder / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]))
-    return {one.host: one for one in run(["-i", str(folder / "hosts"), str(folder / "play.yml"), *options], folder)}
+    return {one.host: one for one in run(["-i", str(folder / "hosts"), str(folder / "play.yml")], folder)}
 
 
-def save(folder, hosts, *options):
-    (folder / "value.yml").write_text('value: {template: !unsafe "{{ 1 + 1 }}", number: "010", switch: "off"}')
-    arguments = {"directory": str(folder), "hosts": "{{ {inventory_hostname: {'added': value}} }}"}
-    return play(folder, hosts, {"quorum.etcd.inventory_variables": arguments}, f"-e@{folder}/value.yml", *options)
+def save(folder, host):
+    return save_variables(str(folder), {}, {host: {"added": VALUE}}, check_mode=False)
 
 
 def write(folder, files):
@@ -45,7 +45,7 @@ def write(folder, files):
 def test_variables_are_added_as_text_and_hide_none(tmp_path):
     for files in EXISTING.values():
         write(tmp_path, files)
-    changed = {host for host, task in save(tmp_path, EXISTING).items() if task.changed}
+    changed = {host for host in EXISTING if save(tmp_path, host)["changed"]}
     assert changed == set(EXISTING) - {"defined"}
     read = play(tmp_path, EXISTING, {"ansible.builtin.debug": {"msg": ["{{ kept | default(0) }}", "{{ added }}"]}})
     assert {host: [int(task.result["msg"][0]), task.result["msg"][1]] for host, task in read.items()} == {
@@ -59,5 +59,7 @@ def test_variables_are_added_as_text_and_hide_none(tmp_path):
 
 def test_a_file_that_cannot_be_extended_is_left_alone(tmp_path):
     write(tmp_path, UNUSABLE)
-    assert {task.outcome for task in save(tmp_path, UNUSABLE).values()} == {"failed"}
+    for host in UNUSABLE:
+        with pytest.raises(Refused, match="cannot be appended"):
+            save(tmp_path, host)
     assert {path.name: path.read_text() for path in (tmp_path / "host_vars").iterdir()} == UNUSABLE

@@ -1,13 +1,16 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster_findings filter, which the `check` playbook uses."""
+"""The cluster_findings filter, and the report that it shares with the `check` playbook."""
 
 from __future__ import annotations
 
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.quorum.etcd.plugins.filter.cluster_findings import cluster_findings
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Observation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import check_text
 
 HEALTHY: dict[str, list[str]] = {"concerns": [], "plan": []}
 
@@ -22,13 +25,13 @@ def test_failures_are_listed_before_warnings():
     new = {"action": "add_learner", "member": {"id": None, "name": "n4", "peer_urls": ["http://10.0.0.4:2380"]}}
     nameless = {"action": "remove", "member": {"id": "c9", "name": None, "peer_urls": []}}
     expiring = {"path": "/etc/etcd/pki/server.crt", "ca": False, "common_name": "", "days": 3}
-    found = cluster_findings(
-        {"concerns": [learner, alarm], "plan": [new, nameless]},
-        [{"host": {"name": "n1"}, "expiring": [expiring]}],
-        [],
-        [{"changed": False}, {"error": {"message": "https://10.0.0.2:2380 refuses it"}}],
+    cluster = {"concerns": [learner, alarm], "plan": [new, nameless]}
+    observation = Observation(
+        cluster,
+        results=[{"host": {"name": "n1"}, "expiring": [expiring]}],
+        handshakes=[{"changed": False}, {"error": {"message": "https://10.0.0.2:2380 refuses it"}}],
     )
-    assert found["text"] == (
+    assert check_text(observation, diagnose(observation).findings) == (
         "FAILURE: The alarm NOSPACE is on.\n"
         "FAILURE: n4 is in the inventory group but is not a member. Add it (quorum.etcd.deploy).\n"
         "FAILURE: https://10.0.0.2:2380 refuses it.\n"
@@ -36,7 +39,8 @@ def test_failures_are_listed_before_warnings():
         "WARNING: m4 is a learner.\n"
         "WARNING: c9 is a member but is not in the inventory group."
     )
-    assert (len(found["failures"]), len(found["warnings"])) == (4, 2)
+    found = cluster_findings(cluster, clients=["web1 has no certificate."])
+    assert (len(found["failures"]), len(found["warnings"])) == (3, 2)
 
 
 def test_refused_plan_is_a_failure():
@@ -56,3 +60,9 @@ def test_a_cluster_that_cannot_be_queried_is_a_failure():
 def test_invalid_input_is_rejected(wrong):
     with pytest.raises(AnsibleFilterError, match="cluster_findings received invalid input"):
         cluster_findings(wrong)
+
+
+@pytest.mark.parametrize(("positional", "named"), [([[], ["n3"]], {}), ([], {"hosts": []}), ([], {"handshakes": []})])
+def test_results_of_removed_modules_are_rejected(positional, named):
+    with pytest.raises(AnsibleFilterError, match=r"hosts or handshakes.*quorum\.etcd\.status or quorum\.etcd\.check"):
+        cluster_findings(HEALTHY, *positional, **named)

@@ -10,6 +10,9 @@ import copy
 import pytest
 from ansible.errors import AnsibleFilterError
 from ansible_collections.quorum.etcd.plugins.filter.status_table import status_table
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Observation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import status_text
 
 MEMBER = {
     "id": "8211f1d0f64f3269", "name": "n1", "role": "voter", "started": True, "healthy": True, "reachable": True,
@@ -177,11 +180,31 @@ def test_invalid_input_is_rejected(cluster):
         status_table(cluster)
 
 
+@pytest.mark.parametrize(("positional", "named"), [([[]], {}), ([[], "/backups"], {}), ([], {"hosts": []})])
+def test_results_of_hosts_are_rejected(positional, named):
+    with pytest.raises(AnsibleFilterError, match=r"takes hosts.*quorum\.etcd\.status or quorum\.etcd\.check"):
+        status_table(HEALTHY, *positional, **named)
+
+
+def test_an_unknown_option_is_rejected():
+    with pytest.raises(AnsibleFilterError, match="has no option finding"):
+        status_table(HEALTHY, finding=[])
+
+
+def test_further_findings_are_listed_below_the_table():
+    assert status_table(HEALTHY, findings=["Call Alice."]).endswith("\n\n! Call Alice.\n")
+
+
+def with_hosts(results):
+    observation = Observation(HEALTHY, results)
+    return status_text(observation, diagnose(observation).findings)
+
+
 def test_expiring_certificates_are_listed_below_the_table():
     expiring = {"path": "/etc/etcd/pki/ca.crt", "ca": True, "common_name": "orders ca", "days": 12}
     hosts = [{"host": {"name": name}, "expiring": [expiring]} for name in ("n1", "n2")]
-    assert status_table(HEALTHY, hosts).endswith("\n\n! The CA orders ca in ca.crt on n1, n2 expires in 12 days.\n")
-    assert status_table(HEALTHY, [{"host": {"name": "n1"}, "expiring": []}]) == status_table(HEALTHY)
+    assert with_hosts(hosts).endswith("\n\n! The CA orders ca in ca.crt on n1, n2 expires in 12 days.\n")
+    assert with_hosts([{"host": {"name": "n1"}, "expiring": []}]) == status_table(HEALTHY)
 
 
 def test_a_member_that_is_receiving_a_snapshot_is_not_down():

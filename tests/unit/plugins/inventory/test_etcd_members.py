@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.inventory import etcd_members
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.inventory import Naming, hosts_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import cluster_data, member_status_data
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import connection_options
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import validate_connection
 
 from tests.unit.plugins.module_utils._core.clusters import cluster, healthy
 
@@ -121,7 +121,7 @@ def test_examples_are_complete_files_of_this_plugin(source):
     for example in examples:
         assert example["plugin"] == NAME
         assert set(example) <= set(options())
-        assert connection_options({name: value for name, value in example.items() if name in CONNECTION})
+        assert validate_connection({name: value for name, value in example.items() if name in CONNECTION})
 
 
 def test_the_guide_names_every_variable_of_a_host():

@@ -12,8 +12,9 @@ from __future__ import annotations
 from ...config import client_config
 from ...config.client_config import CA_FILE, CERTIFICATE_FILE, GENERIC, KEY_FILE, KUBE_APISERVER, ClientConfig
 from ...options.clients import hosts_of, passwords
-from ...records.clients import ClientData, ClientState, TargetData, Update
+from ...records.clients import AccessTest, CertificateRequirements, ClientData, ClientState, TargetData, Update
 from ...records.discovery import Data
+from ...records.requests import ClientRequest
 from ...refusals.refusal import WOULD_LOCK_OUT_CLIENTS
 from ..run.state import Run
 from ..tls.host_certificates import ca_bundle
@@ -116,8 +117,8 @@ def _client_ca_bundle(run: Run) -> str:
     return ""
 
 
-def client_request(run: Run) -> Data:
-    """Returns the options of the client_files module for the client and host that the task is processing."""
+def client_request(run: Run) -> ClientRequest:
+    """Returns the arguments of a delivery to the client and host that the task is processing."""
     target = run.client
     config = _client_config(run, target)
     settings = config.files() if config.endpoints else {}
@@ -135,6 +136,10 @@ def client_request(run: Run) -> Data:
         files[CERTIFICATE_FILE] = run.issued["certificates"][index]
         secrets[KEY_FILE] = run.issued["private_keys"][index]
     return {
+        "dest": target["dest"],
+        "owner": target["owner"],
+        "reload_command": target["reload_command"],
+        "manifest": target["manifest"],
         "files": files,
         "secrets": secrets,
         # An API server reads its certificate for each connection.
@@ -149,7 +154,7 @@ def client_request(run: Run) -> Data:
     }
 
 
-def access_request(run: Run) -> Data | None:
+def access_request(run: Run) -> AccessTest | None:
     """Returns the options for verifying that the current client can read its keys, or None unless this is a restore.
 
     A restore needs the test because it replaces etcd's users and roles.
@@ -170,9 +175,9 @@ def _seconds_to_watch(run: Run, target: TargetData) -> int:
     return 0
 
 
-def _certificate_requirements(run: Run, config: ClientConfig) -> Data:
+def _certificate_requirements(run: Run, config: ClientConfig) -> CertificateRequirements:
     """Returns the requirements against which client_files checks a client's installed certificate."""
-    required: Data = {"renew_before_days": run.options["renew_before_days"]}
+    required: CertificateRequirements = {"renew_before_days": run.options["renew_before_days"]}
     https_urls = [url for url in config.endpoints if url.startswith("https:")]
     if run.operation.compares:
         healthy_addresses: set[str] = set()

@@ -9,6 +9,7 @@ import typing as t
 
 from ...output.failed_result import with_next_step
 from ...records.discovery import Data
+from ...records.requests import ResetRequest
 from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import PLAYBOOK, Text, wording
@@ -73,8 +74,8 @@ def limited_password_change_refusal() -> Refusal:
     return needs_all_hosts("the timers of all hosts need the new root password")
 
 
-def reset_request(run: Run) -> Data:
-    """Returns the options of the root_password_reset module, which logs in with a short-lived certificate."""
+def reset_request(run: Run) -> ResetRequest:
+    """Returns the arguments of the reset, which logs in with a short-lived certificate."""
     issued = run.root_certificate
     cluster = identify_group(run).current
     # These are the members' own URLs, because a proxy in etcd_cluster_endpoints would not pass the certificate on.

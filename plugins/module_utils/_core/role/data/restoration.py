@@ -163,6 +163,7 @@ def plan_without_moves(run: Run, membership: Membership) -> PlanData:
         "upgrade": [], "downgrade": [], "deferred": [], "snapshots": [],
         "cluster_id": membership.get("cluster_id"),
         "quorum": membership.get("quorum"),
+        "leader": membership.get("leader"),
         "members": members,
         "healthy": all(member["healthy"] for member in members),
         "connected": [member["name"] for member in members if member["healthy"]],

@@ -8,8 +8,8 @@ from __future__ import annotations
 import typing as t
 
 from ...discovery.launch import normal_path
-from ...records.discovery import Data
 from ...records.hosts import HostData
+from ...records.requests import Removal
 from ...records.snapshots import LoggedMember
 from ...refusals import refusal as codes
 from ...refusals import terms
@@ -157,8 +157,8 @@ def binaries_to_delete(run: Run) -> list[str]:
     return [*(f"{run.options['program_dir']}/{name}" for name in _BINARIES), run.desired["staging_dir"]]
 
 
-def data_removal(run: Run) -> Data:
-    """Returns the options with which host_cleanup deletes the member's data. Data set aside is kept, like a backup."""
+def data_removal(run: Run) -> Removal:
+    """Returns the arguments with which a cleanup deletes the member's data. Data set aside is kept, like a backup."""
     return {
         "paths": [
             *run.desired["data_paths"],
@@ -171,8 +171,8 @@ def data_removal(run: Run) -> Data:
     }
 
 
-def file_removal(run: Run) -> Data:
-    """Returns the options with which host_cleanup removes the member's unit, settings, certificates and state files."""
+def file_removal(run: Run) -> Removal:
+    """Returns the arguments with which a cleanup removes the member's unit, settings, certificates and state files."""
     options = run.options
     desired = run.desired
     # Only known names are deleted: the CAs or a client's files may be beside them.

@@ -10,7 +10,7 @@ import re
 import typing as t
 
 from ...config.architecture import architecture_environment
-from ...records.desired import FileData
+from ...records.desired import DirectoryData, FileData, PathData, RenameData
 from ...records.discovery import Data
 from ...service.jobs import STATE_DIR
 from ...tls.trust import TRUST_MARK
@@ -150,7 +150,7 @@ def file_changes(run: Run) -> t.Iterator[str]:
         yield f"- delete {_obsolete_directory(run)}"
 
 
-def _access_change(run: Run, file: FileData, default_mode: str) -> list[str]:
+def _access_change(run: Run, file: PathData, default_mode: str) -> list[str]:
     """Returns the plan's line for a file or directory whose owner, group or mode changes, or an empty list."""
     current = run.observed["access"][file["path"]]
     wanted = _desired_access(file, default_mode)
@@ -159,12 +159,12 @@ def _access_change(run: Run, file: FileData, default_mode: str) -> list[str]:
     return [f"~ {file['path']}: {current} -> {wanted}"]
 
 
-def _desired_access(file: FileData, default_mode: str) -> str:
+def _desired_access(file: PathData, default_mode: str) -> str:
     """Returns the owner, group and mode that a file should have, such as "root:etcd 0640"."""
     return f"{file.get('owner', 'root')}:{file.get('group', 'root')} {file.get('mode', default_mode)}"
 
 
-def staged_directories(run: Run) -> list[FileData]:
+def staged_directories(run: Run) -> list[DirectoryData]:
     """Returns the directories that the run creates or corrects on the host before it stages files."""
     directories = run.desired["directories"]
     pki = run.desired["pki"]
@@ -271,7 +271,7 @@ def staged_keys(run: Run) -> dict[str, str]:
     return {f"{run.desired['pki']}/{kind}.key": key for kind, key in zip(CA_BY_KIND, keys)}
 
 
-def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[FileData]:
+def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[RenameData]:
     """Returns the renames that install etcd, etcdctl and etcdutl from an unpacked archive or package."""
     root = ""
     if run.options["install_from"] == "archive":

@@ -9,6 +9,7 @@ before its flush. Such a run has not released its lease, so the next one takes i
 
 from __future__ import annotations
 
+from ...records.hosts import FlushPaths
 from ...refusals.failure import VERIFICATION_FAILED, Failure
 from ...service.jobs import STATE_DIR
 from ..run.pending import opens_firewall
@@ -27,8 +28,8 @@ _UNITS = "/etc/systemd/system"
 _FIREWALLS = ("/etc/firewalld", "/etc/ufw")
 
 
-def left_to_flush(run: Run) -> dict[str, list[str]]:
-    """Returns the paths and directory trees to flush at the end of a run, as the option `flush` of etcd_host_lease."""
+def left_to_flush(run: Run) -> FlushPaths:
+    """Returns the paths and directory trees to flush at the end of a run."""
     desired = run.desired
     directory = desired["binary"].rpartition("/")[0]
     paths = [*inspected_files(run), *(f"{directory}/{name}" for name in _BINARIES)]

@@ -12,6 +12,7 @@ from ...discovery.launch import normal_path
 from ...records.desired import InstallationData
 from ...records.discovery import Data, System
 from ...records.options import HostFacts, Options, Variables
+from ...records.requests import Release
 from ...records.steps import Download
 from ...refusals.refusal import BINARY_UNAVAILABLE, Refusal
 from ...state.versions import EXAMPLE_VERSION, is_same_release
@@ -119,8 +120,8 @@ def hold_command(run: Run) -> list[str]:
     return with_packages(run.desired["hold_command"], run.desired["packages"])
 
 
-def _release_options(options: Options) -> Data:
-    """Returns the options with which release_archive downloads the etcd archive for a host."""
+def _release_options(options: Options) -> Release:
+    """Returns the arguments with which release_archive downloads the etcd archive for a host."""
     return {
         "version": options["desired"]["archive_version"],
         "architecture": _ARCHITECTURES.get(options["system"]["architecture"], ""),
@@ -130,8 +131,8 @@ def _release_options(options: Options) -> Data:
     }
 
 
-def release_downloads(run: Run) -> list[Data]:
-    """Returns the options of release_archive for each distinct archive that the hosts of the group use."""
+def release_downloads(run: Run) -> list[Release]:
+    """Returns the arguments of the download for each distinct archive that the hosts of the group use."""
     wanted = [_release_options(host.options) for host in run.everywhere if host.desired["uses_mirror"]]
     distinct = []
     for release in wanted:

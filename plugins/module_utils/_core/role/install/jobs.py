@@ -9,10 +9,11 @@ import hashlib
 import json
 
 from ...discovery.units import ROLE_HEADER
-from ...records.desired import JobData
+from ...records.desired import FileData, JobData
 from ...records.discovery import Data
 from ...records.hosts import Timer
 from ...records.options import Options
+from ...records.requests import InspectedJobs, Removal
 from ...service.jobs import ARCHIVE, BACKUP, KINDS, MAINTAIN, METRICS, STATE_DIR, TIMER_STAMP
 from ..run.operations import Operation
 from ..run.state import Run
@@ -72,13 +73,13 @@ def managed_jobs(options: Options, operation: Operation, is_foreign: bool) -> li
     return names
 
 
-def inspection_options(run: Run) -> Data:
-    """Returns the options with which etcd_host_info inspects the role's timer jobs."""
+def inspection_options(run: Run) -> InspectedJobs:
+    """Returns the arguments with which an inspection covers the role's timer jobs."""
     # Another tool's timer may have the name of a job.
     own_jobs = {name: job for name, job in run.desired["jobs"].items() if job["timer_file"] not in job["conflicts"]}
     backup = own_jobs.pop(BACKUP, None)
     return {
-        "backup_timer": backup["timer_file"] if backup else None,
+        "backup_timer": backup["timer_file"] if backup else "",
         "backup_dir": run.options["backup_host_dir"],
         "jobs": [
             {"name": name, "timer": job["timer_file"], "directory": job["directory"]} for name, job in own_jobs.items()
@@ -104,7 +105,7 @@ def installed_jobs(run: Run) -> list[JobData]:
     return [job for job in with_timer if run.observed["files"][job["config_file"]]]
 
 
-def public_files(run: Run, job: JobData) -> list[Data]:
+def public_files(run: Run, job: JobData) -> list[FileData]:
     """Returns a job's files that contain no secrets: its program, its service unit and its timer."""
     unit, timer = next(units["texts"] for units in run.job_units if units["name"] == job["name"])
     return [
@@ -253,8 +254,8 @@ def written_textfile(run: Run, job: JobData) -> str:
     return str(state.get("file", ""))
 
 
-def removal_options(run: Run, job: JobData) -> Data:
-    """Returns the options with which host_cleanup removes a job's units, files and state. Backups are kept."""
+def removal_options(run: Run, job: JobData) -> Removal:
+    """Returns the arguments with which host_cleanup removes a job's units, files and state. Backups are kept."""
     paths = []
     if job["name"] != BACKUP:
         metrics_file = written_textfile(run, job)

@@ -12,8 +12,11 @@ from ...config.host_network import HostNetwork
 from ...diagnosis.observation import MemberHost, Observation, Result, Uninspected
 from ...diagnosis.offers import objection_in
 from ...discovery.origins import DISTRIBUTIONS, Distribution
+from ...records.connection import ConnectionOptions
 from ...records.discovery import Data
+from ...records.evidence import EvidenceRequest
 from ...records.hosts import Observed
+from ...records.requests import ConfigurationFiles
 from ...refusals import refusal as codes
 from ...state.finding import Finding
 from ...state.hosts import ABSENT, EMPTY, STAGED
@@ -45,18 +48,18 @@ def _unit(run: Run) -> str:
     return run.desired["unit"]
 
 
-def configuration_files(run: Run) -> Data:
-    """Returns the options of etcd_host_info that name the member's configuration files, which the planner needs."""
+def configuration_files(run: Run) -> ConfigurationFiles:
+    """Returns the arguments of an inspection that name the member's configuration files, which the planner needs."""
     desired = run.desired
-    files: Data = {"member_files": desired["member_files"]}
+    files: ConfigurationFiles = {"member_files": desired["member_files"]}
     if not desired["is_foreign"]:
         files["settings_file"] = desired["settings_file"]
         files["first_start_file"] = desired["first_start_file"]
     return files
 
 
-def evidence_request(run: Run) -> Data:
-    """Returns the option `evidence` of etcd_host_info: the logs, URLs and certificates to examine for a diagnosis."""
+def evidence_request(run: Run) -> EvidenceRequest:
+    """Returns the request of an inspection for the logs, URLs and certificates to examine for a diagnosis."""
     desired = run.desired
     instance = run.options["instance"]
     settings = instance["settings"] if instance else desired["settings"]
@@ -162,8 +165,8 @@ def _inspection_error(run: Run) -> str:
     return ""
 
 
-def query_options(run: Run, host: str) -> Data:
-    """Returns the options of etcd_cluster_info, including client URLs that the members use but the inventory lacks."""
+def wider_connection(run: Run, host: str) -> ConnectionOptions:
+    """Returns the connection options for `host`, including client URLs that the members use but the inventory lacks."""
     options = connection(run, host)
     urls_in_use = []
     for observed in run.reachable.values():
@@ -172,7 +175,7 @@ def query_options(run: Run, host: str) -> Data:
         # Only the inventory's schemes are used, because plaintext would expose the login.
         schemes = {url.partition(":")[0] for url in observed["host"]["client_urls"]}
         urls_in_use += [url for url in observed["evidence"]["client_urls"] if url.partition(":")[0] in schemes]
-    return {**options, "endpoints": unique([*options["endpoints"], *urls_in_use]), "expires_within_days": 0}
+    return {**options, "endpoints": unique([*options["endpoints"], *urls_in_use])}
 
 
 def _is_blank(observed: Observed) -> bool:

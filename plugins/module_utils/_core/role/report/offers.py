@@ -19,6 +19,7 @@ from ...diagnosis.offers import Objection, Offer, objection_in, offers_in
 from ...diagnosis.stored_data import wrong_directory_findings
 from ...output.report import refusal_result
 from ...records.discovery import Data
+from ...records.planning import PlannedHost, RecoveryHost
 from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import FOREIGN, Advice, advise, next_step_in
@@ -42,14 +43,53 @@ _AGAINST_RECOVERY = (codes.QUORUM_ALIVE, codes.QUORUM_CAN_RETURN, codes.NO_SURVI
 _RECOVERY = Offer("recover")
 
 
-class Planners(t.NamedTuple):
-    """The callbacks with which a suggested playbook is tested.
+class _Request(t.TypedDict):
+    accept: list[str]
 
-    `ask` runs the named module with the given options in check mode. `read_data` runs etcd_data_dir_info on a host,
-    and adds the known `states` in that host's files.
+
+class ClusterRequest(_Request):
+    """The arguments of `plan_deployment`, apart from the connection."""
+
+    hosts: list[PlannedHost]
+    rebuild: str
+    wipe_stale_data: bool
+    wait_timeout: float
+
+
+class RemovalRequest(_Request):
+    """The arguments of `ensure_member`, apart from the connection."""
+
+    state: str
+    name: str
+    member_id: str | None
+    wait_timeout: float
+
+
+class DisarmingRequest(_Request):
+    """The arguments of `disarm_alarms`, apart from the connection."""
+
+    compact: bool
+    wait_timeout: float
+
+
+class RecoveryRequest(_Request):
+    """The arguments of `plan_recovery`, apart from the connection."""
+
+    hosts: list[RecoveryHost]
+    known_states: list[Data]
+    cluster_name: str
+
+
+class Planners(t.NamedTuple):
+    """The callbacks with which a suggested playbook is tested. Each runs in check mode, and returns even a failure.
+
+    `read_data` describes a host's data directory, and adds the known `states` in that host's files.
     """
 
-    ask: t.Callable[[str, Data], Result]
+    plan_cluster: t.Callable[[ClusterRequest], Result]
+    plan_removal: t.Callable[[RemovalRequest], Result]
+    plan_disarming: t.Callable[[DisarmingRequest], Result]
+    plan_recovery: t.Callable[[RecoveryRequest], Result]
     read_data: t.Callable[[str], Result]
 
 
@@ -105,11 +145,8 @@ def objection_to(run: Run, observation: Observation, offer: Offer, planners: Pla
         return None
     if offer.playbook == "recover":
         return _objection_to_recovery(run, observation, offer, planners)
-    call = _planner_call(run, observation, offer)
-    if call is None:
-        return None
-    module, options = call
-    return _objection_in_plan(observation, offer, planners.ask(module, options))
+    answer = _plan_offer(run, observation, offer, planners)
+    return None if answer is None else _objection_in_plan(observation, offer, answer)
 
 
 def archive_verdicts(run: Run, observation: Observation, on_new_hosts: bool) -> Verdicts:
@@ -194,8 +231,9 @@ def _objection_to_recovery(run: Run, observation: Observation, offer: Offer, pla
             return None
         hosts.append(recovery_host(result["host"], data["directory"]))
         states += data["states"]
-    options = {"hosts": hosts, "known_states": states, "cluster_name": run.options["name"]}
-    answer = planners.ask("etcd_recovery_plan", {**options, "accept": _accepted_codes(offer)})
+    answer = planners.plan_recovery(
+        {"hosts": hosts, "known_states": states, "cluster_name": run.options["name"], "accept": _accepted_codes(offer)}
+    )
     objection = objection_in(answer, observation.context)
     if not (objection and objection.code in _AGAINST_RECOVERY):
         return None
@@ -204,35 +242,39 @@ def _objection_to_recovery(run: Run, observation: Observation, offer: Offer, pla
     return objection._replace(instead=next(replays, None))
 
 
-def _planner_call(run: Run, observation: Observation, offer: Offer) -> tuple[str, Data] | None:
-    """Returns the module and the options that plan a suggested playbook's change, or None if it cannot be verified."""
+def _plan_offer(run: Run, observation: Observation, offer: Offer, planners: Planners) -> Result | None:
+    """Returns the plan or the refusal for a suggested playbook's change, or None if it cannot be verified."""
     variables = dict(offer.variables)
-    common = {"accept": _accepted_codes(offer), "wait_timeout": 0}
+    accept = _accepted_codes(offer)
     member = variables.get("member", "")
     if offer.playbook == "remove":
-        selector = "member_id" if member.startswith("0x") else "name"
-        return "etcd_member", {**common, "state": "absent", selector: member}
+        name, member_id = ("", member) if member.startswith("0x") else (member, None)
+        return planners.plan_removal(
+            {"state": "absent", "name": name, "member_id": member_id, "accept": accept, "wait_timeout": 0}
+        )
     if offer.playbook == "maintain":
         if observation.is_corrupt:
             # Under a CORRUPT alarm, the refusal is the purpose of the run.
             return None
-        return "etcd_alarm", {**common, "state": "absent", "compact": True}
+        return planners.plan_disarming({"compact": True, "accept": accept, "wait_timeout": 0})
     if observation.unseen:
         return None
     restarted = [variables["members"]] if "members" in variables else list(run.host_of)
-    hosts = []
+    hosts: list[PlannedHost] = []
     for result in observation.results:
-        host = result["host"]
+        host: PlannedHost = result["host"]
         outdated = []
         if offer.playbook == "restart" and host["name"] in restarted:
             outdated = ["requested"]
         hosts.append({**host, "data_dir": usable_data(run, host), "outdated": outdated})
     wipes = variables.get("wipe_stale_data") == "true"
-    return "etcd_cluster_plan", {**common, "hosts": hosts, "rebuild": member or None, "wipe_stale_data": wipes}
+    return planners.plan_cluster(
+        {"hosts": hosts, "rebuild": member, "wipe_stale_data": wipes, "accept": accept, "wait_timeout": 0}
+    )
 
 
 def _objection_in_plan(observation: Observation, offer: Offer, answer: t.Mapping[str, t.Any]) -> Objection | None:
-    """Returns why a suggested playbook would refuse, given the `answer` of its planning module, or None."""
+    """Returns why a suggested playbook would refuse, given the `answer` of its planner, or None."""
     objection = objection_in(answer, observation.context)
     if objection and objection.code == codes.NO_QUORUM and observation.has_quorum:
         client_urls = []

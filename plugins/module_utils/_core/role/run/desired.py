@@ -13,7 +13,7 @@ from ...discovery.launch import normal_path
 from ...discovery.origins import DATA_DIRS
 from ...discovery.supervisors import SYSTEMD
 from ...options.variables import flag_settings, flags
-from ...records.desired import BackupOptions, Desired, FileData, Mode, Network, Paths, Storage, Tls
+from ...records.desired import BackupOptions, Desired, DirectoryData, FileData, Mode, Network, Paths, Storage, Tls
 from ...records.discovery import Data
 from ...records.options import Options
 from ...service.jobs import KINDS, STATE_DIR
@@ -139,9 +139,9 @@ def _storage(options: Options, paths: Paths, manages_tls: bool) -> Storage:
     disks = list(dict.fromkeys(filter(None, (options["data_dir"], options["wal_dir"]))))
     custom_wal_dir = paths["wal_dir"] if options["wal_dir"] else ""
     data_directories = list(filter(None, (f"{options['data_dir']}/member", custom_wal_dir)))
-    shared: FileData = {"group": options["system_group"]}
-    private: FileData = {**shared, "owner": options["system_user"], "mode": "0700"}
-    directories: list[FileData] = [{"path": options["config_dir"], **shared}]
+    shared: DirectoryData = {"group": options["system_group"]}
+    private: DirectoryData = {**shared, "owner": options["system_user"], "mode": "0700"}
+    directories: list[DirectoryData] = [{"path": options["config_dir"], **shared}]
     directories += [{"path": disk, **private} for disk in disks]
     # Debian's postinst script makes /var/lib/etcd accessible to its owner only.
     if options["install_from"] == "package" and any(disk.startswith("/var/lib/etcd/") for disk in disks):

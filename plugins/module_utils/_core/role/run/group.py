@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+import typing as t
+
+from ...records.connection import ConnectionOptions
 from ...records.discovery import Data
 from ...records.hosts import HostData
 from ...state.stored_votes import vote_evidence
@@ -84,10 +87,14 @@ def query_host(run: Run) -> str:
     return next((run.host_of[host["name"]] for host in members + hosts), run.host)
 
 
-def connection(run: Run, host: str) -> Data:
-    """Returns the connection options of a module that runs on `host`. They work before and after a password change."""
+def connection(run: Run, host: str) -> ConnectionOptions:
+    """Returns the connection options for a function on `host`. They work before and after a password change."""
     is_changing = run.root_password and run.previous_root_password not in ("", run.root_password)
-    options = stored_connection(run, host)
+    options = t.cast(ConnectionOptions, stored_connection(run, host))
+    lost_votes = lost_vote_ids(run)
+    if lost_votes:
+        # A function cannot read the databases of the other members.
+        options["lost_vote_ids"] = lost_votes
     if is_changing:
         options["previous_password"] = run.previous_root_password
     return options

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The input that each entry point gives to the planning modules."""
+"""The input that each entry point gives to the functions that plan."""
 
 from __future__ import annotations
 
@@ -11,13 +11,35 @@ import typing as t
 from ...config.sources import changed_settings
 from ...records.discovery import Data
 from ...records.hosts import HostData
+from ...records.planning import PlannedHost, RecoveryHost
+from ...records.snapshots import SnapshotData
 from ..data.rebuild import rebuild_notes, usable_data
 from ..existing.neighbors import neighbor_notes
 from .state import Run, unique
 
 
-def plan_request(run: Run) -> Data:
-    """Returns the options of etcd_cluster_plan, apart from its connection and its restore token."""
+class PlanRequest(t.TypedDict):
+    """The arguments of `plan_deployment` that depend on the entry point."""
+
+    hosts: list[PlannedHost]
+    limit: list[str]
+    cluster_name: str
+    wipe_stale_data: bool
+    upgrade_to: str | None
+    downgrade_to: str | None
+    restore_from: SnapshotData | None
+    assume_stopped: bool
+    remove_unlisted: bool
+    rebuild: str
+    certificates: list[Data]
+    ca_dir: str
+    forget: str
+    take_snapshots: bool
+    serve_both: bool
+
+
+def plan_request(run: Run) -> PlanRequest:
+    """Returns what the entry point asks of the plan for the cluster."""
     options = run.options
     operation = run.operation
     is_first_plan = not run.second_pass
@@ -29,7 +51,7 @@ def plan_request(run: Run) -> Data:
     remove_unlisted = not rebuilds if operation.replaces_member else options["remove_unlisted"]
     return {
         "hosts": planned_hosts(run),
-        "limit": [host.member_name for host in run.everywhere] if run.excluded else None,
+        "limit": [host.member_name for host in run.everywhere] if run.excluded else [],
         "cluster_name": options["name"],
         "wipe_stale_data": options["wipe_stale_data"],
         "upgrade_to": run.desired["version"] if operation.upgrades else None,
@@ -37,9 +59,9 @@ def plan_request(run: Run) -> Data:
         "restore_from": run.snapshot["snapshot"] if run.operation.restores else None,
         "assume_stopped": operation.uses_survivor,
         "remove_unlisted": remove_unlisted,
-        "rebuild": options["member"] if rebuilds else None,
+        "rebuild": options["member"] if rebuilds else "",
         "certificates": run.certificate_plan["due"] if shows_certificates else [],
-        "ca_dir": options["ca_dir"] if has_earlier_ca else None,
+        "ca_dir": options["ca_dir"] if has_earlier_ca else "",
         # Consent to a recovery gives up the rest of the old cluster.
         "forget": options["name"] if operation.uses_survivor else options["forget"],
         "take_snapshots": is_first_plan and operation.upgrades and options["upgrade_take_snapshots"],
@@ -47,22 +69,23 @@ def plan_request(run: Run) -> Data:
     }
 
 
-def planned_hosts(run: Run) -> list[Data]:
-    """Returns the hosts for etcd_cluster_plan, with the requested restarts and the settings that change."""
+def planned_hosts(run: Run) -> list[PlannedHost]:
+    """Returns the hosts to plan for, with the requested restarts and the settings that change."""
     if run.whole_rotation:
         return [_with_notes(run, host) for host in run.certificate_plan["planned_hosts"]]
-    hosts = [{**_with_notes(run, host), "changes": _setting_changes(run, host)} for host in run.hosts]
+    hosts: list[PlannedHost] = [
+        {**_with_notes(run, host), "changes": _setting_changes(run, host)} for host in run.hosts
+    ]
     if not run.operation.selects_members:
         return hosts
     reason = "reboot" if run.operation.reboots else "requested"
     names = run.options["members"] or run.host_of
-    return [
-        *({**host, "outdated": [reason]} for host in hosts if host["name"] in names),
-        *({**host, "outdated": []} for host in hosts if host["name"] not in names),
-    ]
+    selected: list[PlannedHost] = [{**host, "outdated": [reason]} for host in hosts if host["name"] in names]
+    others: list[PlannedHost] = [{**host, "outdated": []} for host in hosts if host["name"] not in names]
+    return selected + others
 
 
-def _with_notes(run: Run, host: HostData) -> Data:
+def _with_notes(run: Run, host: HostData) -> PlannedHost:
     """Returns the host with what discovery knows about its data, and notes on the side effects of a stop or start."""
     member = run.of_member(host["name"])
     units = (*member.observed["service"]["dependents"], *member.options["instance"].get("companions", ()))
@@ -84,12 +107,12 @@ def _setting_changes(run: Run, host: HostData) -> dict[str, list[str | None]]:
     return {}
 
 
-def recovery_hosts(run: Run) -> list[Data]:
+def recovery_hosts(run: Run) -> list[RecoveryHost]:
     return [recovery_host(host.observed["host"], host.data_dir["directory"]) for host in run.everywhere]
 
 
-def recovery_host(host: HostData, directory: t.Mapping[str, t.Any]) -> Data:
-    """Returns a host for etcd_recovery_plan. `directory` is from etcd_data_dir_info."""
+def recovery_host(host: HostData, directory: t.Mapping[str, t.Any]) -> RecoveryHost:
+    """Returns a host for `plan_recovery`. `directory` is from etcd_data_dir_info."""
     return {
         "name": host["name"],
         "running": host["running"],

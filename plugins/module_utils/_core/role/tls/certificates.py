@@ -147,7 +147,7 @@ def _certificate_request(run: Run, kind: str) -> Data:
     }
 
 
-def required_certificates(run: Run) -> list[Data]:
+def required_certificates(run: Run) -> list[t.Any]:
     """Returns the requirements with which etcd_host_info compares the installed certificates."""
     if not run.desired["manages_tls"]:
         return []

@@ -5,30 +5,39 @@
 
 from __future__ import annotations
 
+import functools
 import json
+import os
 import shutil
 import ssl
+import subprocess
+import sys
 import time
 from pathlib import Path
 
 import pytest
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.ca_files import write_cas
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.ca_info import read_cas
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_ca_extend import extend_ca
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.host_cleanup import clean_up
 from cryptography import x509
 
+from tests.integration.modules.driver import call_function
 from tests.support.documentation import ROOT
 from tests.support.trees import read_tree, write_tree
-from tests.unit.plugins.module_utils._module.host_tasks import fake_function, in_both_modes, mode_of, run_task
-from tests.unit.plugins.module_utils._module.processes import run
+from tests.unit.plugins.module_utils._module.host_tasks import in_both_modes, mode_of
 
 STORED = ROOT / "tests/unit/stored_formats/fixtures/ac6f989/ca"
 PASSPHRASE = "pässphrase 4711"
+
+write = functools.partial(call_function, write_cas)
 
 
 def call(directory, action="create", check_mode=False, **args):
     paths = [str(directory / name) for name in ("ca", "peer-ca")]
     args = {action: paths, "organization": "orders", "days": 30, "mode": "0640", **args}
-    result, log = run("ca_files", {**args, "_ansible_check_mode": check_mode})
-    assert "4711" not in json.dumps(result) + log
+    result = write(check_mode, **args).json
+    assert "4711" not in json.dumps(result)
     return result
 
 
@@ -42,7 +51,6 @@ def profile(path):
     return extensions, certificate.signature_algorithm_oid, certificate.public_key().curve.name
 
 
-@pytest.mark.option("create", "mode", "check_mode")
 def test_new_cas_have_the_profile_of_the_first_release_and_are_created_once(tmp_path):
     assert (call(tmp_path, check_mode=True)["changed"], files(tmp_path)) == (True, {})
     assert call(tmp_path)["changed"]
@@ -55,7 +63,6 @@ def test_new_cas_have_the_profile_of_the_first_release_and_are_created_once(tmp_
     assert (call(tmp_path)["changed"], files(tmp_path)) == (False, before)
 
 
-@pytest.mark.option("encrypt", "passphrase")
 def test_stored_keys_are_encrypted_through_links(tmp_path):
     for name, content in files(STORED).items():
         (tmp_path / f"real-{name}").write_bytes(content)
@@ -73,16 +80,15 @@ def test_an_unusable_file_is_not_replaced(tmp_path, name):
 
 
 def create_ca(root, **options):
-    """Creates `ca.crt` and `ca.key`, in this process."""
+    """Creates `ca.crt` and `ca.key`."""
     usual = {"organization": "orders", "days": 30, "mode": "0600"}
-    return run_task("ca_files", create=[root / "ca"], **{**usual, **options})
+    return write(create=[root / "ca"], **{**usual, **options})
 
 
 def days_left(certificate):
     return (certificate.not_valid_after_utc.timestamp() - time.time()) / 86400
 
 
-@pytest.mark.option("organization", "days")
 def test_new_ca_has_its_name_lifetime_and_passphrase(tmp_path):
     create_ca(tmp_path, days=40, passphrase=PASSPHRASE)
     certificate = x509.load_pem_x509_certificate((tmp_path / "ca.crt").read_bytes())
@@ -91,62 +97,65 @@ def test_new_ca_has_its_name_lifetime_and_passphrase(tmp_path):
     assert b"ENCRYPTED" in (tmp_path / "ca.key").read_bytes()
 
 
-@pytest.mark.option("directory", "directory_mode", "gitignore", "group")
 def test_new_directories_and_keys_get_the_group(tmp_path, monkeypatch):
-    changes = fake_function(monkeypatch, AnsibleModule, "set_group_if_different")
+    changes = []
+    monkeypatch.setattr(os, "chown", lambda path, *owners: changes.append((Path(path).name, *owners)))
     directory = tmp_path / "cas/orders"
-    create_ca(directory, directory=directory, directory_mode="0750", gitignore=directory, group="admins")
+    create_ca(directory, directory=directory, directory_mode="0750", gitignore=directory, group="4242")
     assert (mode_of(directory.parent), mode_of(directory)) == (0o750, 0o750)
     assert (directory / ".gitignore").read_text() == "*\n"
-    assert [Path(change.path).name for change in changes if change.group == "admins"] == ["cas", "orders", "ca.key.new"]
+    assert changes == [(name, -1, 4242) for name in ("cas", "orders", "ca.key.new")]
+
+
+def test_shared_directory_of_another_user_is_not_touched(tmp_path, monkeypatch):
+    tmp_path.chmod(0o2770)
+    for name in ("chown", "chmod"):
+        monkeypatch.setattr(os, name, lambda *_arguments: pytest.fail("only its owner may do that"))
+    assert write(directory=tmp_path, directory_mode="2770", group=str(tmp_path.stat().st_gid), mode="0660").ok
 
 
 @in_both_modes
 def test_key_is_encrypted_in_place_unless_in_check_mode(tmp_path, check_mode):
     key = shutil.copyfile(STORED / "ca.key", tmp_path / "ca.key")
     key.chmod(0o640)
-    assert run_task("ca_files", check_mode, encrypt=[tmp_path / "ca"], passphrase=PASSPHRASE, mode="0600").changed
+    assert write(check_mode, encrypt=[tmp_path / "ca"], passphrase=PASSPHRASE, mode="0600").changed
     assert (b"ENCRYPTED" in key.read_bytes()) is not check_mode
     assert (list(files(tmp_path)), mode_of(key)) == (["ca.key"], 0o640)
 
 
 def test_only_a_new_directory_is_a_change(tmp_path):
-    assert [run_task("ca_files", directory=tmp_path / "cas", mode="0600").changed for _run in range(2)] == [True, False]
+    assert [write(directory=tmp_path / "cas", mode="0600").changed for _run in range(2)] == [True, False]
 
 
-@pytest.mark.option("restrict")
 @in_both_modes
 def test_only_the_owner_keeps_access(tmp_path, check_mode):
     tmp_path.chmod(0o755)
-    assert run_task("ca_files", check_mode, restrict=[tmp_path], mode="0600").changed
+    assert write(check_mode, restrict=[tmp_path], mode="0600").changed
     assert mode_of(tmp_path) == (0o755 if check_mode else 0o700)
 
 
-@pytest.mark.option("keys", "certificates")
 def test_given_keys_are_private_and_precede_the_certificates(tmp_path):
     key = {str(tmp_path / "ca.key"): "secret 4711\n"}
-    assert not run_task("ca_files", keys=key, certificates={str(tmp_path / "missing/ca.crt"): "ca"}, mode="0640").ok
+    assert not write(keys=key, certificates={str(tmp_path / "missing/ca.crt"): "ca"}, mode="0640").ok
     assert (files(tmp_path), mode_of(tmp_path / "ca.key")) == ({"ca.key": b"secret 4711\n"}, 0o640)
-    assert run_task("ca_files", certificates={str(tmp_path / "ca.crt"): "ca"}, mode="0640").changed
+    assert write(certificates={str(tmp_path / "ca.crt"): "ca"}, mode="0640").changed
     assert (files(tmp_path)["ca.crt"], mode_of(tmp_path / "ca.crt")) == (b"ca", 0o644)
 
 
-@pytest.mark.option("copies")
 def test_copied_key_keeps_its_mode_replaces_a_link_and_precedes_the_certificates(tmp_path):
     write_tree(tmp_path, {"new.key": b"new", "shared.key": b"old"})
     (tmp_path / "new.key").chmod(0o400)
     (tmp_path / "ca.key").symlink_to("shared.key")
     copies = {str(tmp_path / f"new.{kind}"): str(tmp_path / f"ca.{kind}") for kind in ("crt", "key")}
-    assert not run_task("ca_files", copies=copies, mode="0600").ok
+    assert not write(copies=copies, mode="0600").ok
     assert files(tmp_path) == {"new.key": b"new", "ca.key": b"new", "shared.key": b"old"}
     assert mode_of(tmp_path / "ca.key") == 0o400
 
 
-@pytest.mark.option("renames")
 def test_directory_is_renamed_once(tmp_path):
     write_tree(tmp_path, {"prepared/ca.crt": b"ca"})
     renames = {str(tmp_path / "prepared"): str(tmp_path / "trusted")}
-    assert [run_task("ca_files", renames=renames, mode="0600").changed for _run in range(2)] == [True, False]
+    assert [write(renames=renames, mode="0600").changed for _run in range(2)] == [True, False]
     assert read_tree(tmp_path) == {"trusted/ca.crt": b"ca"}
 
 
@@ -154,6 +163,23 @@ def test_every_path_may_be_in_the_home_directory(tmp_path, monkeypatch):
     monkeypatch.setenv("HOME", str(tmp_path))
     contents = {"keys": {"~/new/ca.key": "the key"}, "certificates": {"~/new/ca.crt": "ca"}}
     moves = {"copies": {"~/new/ca.key": "~/ca.key"}, "renames": {"~/new": "~/signing"}}
-    assert run_task("ca_files", directory="~/new", mode="0600", **contents, **moves).changed
-    assert run_task("host_cleanup", paths=["~/signing/ca.key"]).changed
+    assert write(directory="~/new", mode="0600", **contents, **moves).changed
+    assert call_function(clean_up, paths=["~/signing/ca.key"]).changed
     assert read_tree(tmp_path) == {"ca.key": b"the key", "signing/ca.crt": b"ca"}
+
+
+def test_cas_in_the_home_directory_are_created_protected_read_and_extended(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    cas = ["~/cas/ca", "~/cas/peer-ca"]
+    assert write(directory="~/cas", gitignore="~/cas", create=cas, organization="a", days=1, mode="0640").changed
+    assert write(restrict=["~/cas/ca.key"], encrypt=cas, passphrase=PASSPHRASE, mode="0600").changed
+    assert call_function(read_cas, path="~/cas", passphrase=PASSPHRASE)["usable"] == ["ca", "peer-ca"]
+    assert call_function(extend_ca, path="~/cas/ca.crt", passphrase=PASSPHRASE).changed
+    assert (mode_of(tmp_path / "cas/ca.key"), (tmp_path / "cas/.gitignore").exists()) == (0o600, True)
+
+
+def test_the_controller_imports_the_functions_without_cryptography():
+    names = ("ca_files", "ca_info", "etcd_ca_extend", "expired_certificates", "member_certificates")
+    imports = ", ".join(f"module_utils._functions.{name}" for name in names)
+    program = f"import sys, {imports}; assert not {{'cryptography', 'ansible'}} & set(sys.modules)"
+    subprocess.run([sys.executable, "-c", program], cwd=ROOT / "plugins", check=True)

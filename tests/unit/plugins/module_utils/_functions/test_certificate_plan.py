@@ -30,7 +30,7 @@ FILES = [f"{kind}.{suffix}" for kind in ("server", "peer", "client") for suffix 
 
 
 def found(given: dict[str, str | None] | None = None, **contents: str | None) -> dict[str, Any]:
-    """What etcd_host_info returns of a host with these files; `server` stands for server.crt."""
+    """What describe_host returns of a host with these files; `server` stands for server.crt."""
     texts = {f"/pki/{name.replace('_', '-')}.crt": text for name, text in contents.items()}
     return {
         "host": {"name": "n1", "running": False, "outdated": []},

@@ -14,13 +14,13 @@ import time
 
 import pytest
 import trustme
-from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._module import client_files
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.client_files import OPTIONS, deliver_client_files
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.client_config import PATRONI, ClientConfig
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import client_files
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.clients import access, delivery, history
 
+from tests.integration.modules.driver import call_function
 from tests.support.checkouts import make_checkout, staged_files
-from tests.unit.plugins.module_utils._module.host_tasks import fake_commands, fake_function, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import fake_commands, fake_function
 
 FILES = {"client.env": "one\n", "ca.crt": "bundle\n"}
 CHANGED = {**FILES, "client.env": "two\n"}
@@ -37,22 +37,28 @@ class Host:
     def __init__(self, folder):
         self.folder, self.dest = folder, folder / "client"
 
-    def deliver(self, files=FILES, check_mode=False, **options):
-        params = {name: option.get("default") for name, option in OPTIONS.items()}
-        params.update(
-            dest=str(self.dest),
-            owner=str(os.getuid()),
-            files=files,
-            reload_command=["sh", "-c", 'cd "$0" && test ! -e broken && echo >> reloads', str(self.folder)],
-            health_command=["test", "!", "-e", str(self.folder / "sick")],
-            wait_timeout=1,
-        )
-        return deliver_client_files({**params, **options}, check_mode)
+    @property
+    def reload_command(self):
+        return ["sh", "-c", 'cd "$0" && test ! -e broken && echo >> reloads', str(self.folder)]
+
+    def call(self, files=FILES, check_mode=False, **options):
+        usual = {
+            "dest": self.dest,
+            "owner": str(os.getuid()),
+            "files": files,
+            "reload_command": self.reload_command,
+            "health_command": ["test", "!", "-e", str(self.folder / "sick")],
+            "wait_timeout": 1,
+        }
+        return call_function(client_files.deliver, check_mode, **{**usual, **options})
+
+    def deliver(self, *arguments, **options):
+        run = self.call(*arguments, **options)
+        assert run.ok, run
+        return run
 
     def fails(self, *arguments, **options):
-        with pytest.raises(EtcdError) as raised:
-            self.deliver(*arguments, **options)
-        return raised.value.code
+        return self.call(*arguments, **options).error
 
     @property
     def reloads(self):
@@ -65,7 +71,6 @@ def host(tmp_path):
     return Host(tmp_path)
 
 
-@pytest.mark.option("dest", "files", "live_files", "reload_command", "check_mode")
 def test_only_a_change_reloads_the_client(host):
     assert host.deliver(check_mode=True)["changed"]
     assert not host.dest.exists()
@@ -79,13 +84,11 @@ def test_only_a_change_reloads_the_client(host):
     assert (host.reloads, sorted(path.name for path in host.dest.iterdir())) == (2, ["ca.crt", "client.env"])
 
 
-@pytest.mark.option("force_reload")
 def test_a_reload_can_be_forced(host):
     host.deliver()
     assert (host.deliver(force_reload=True)["changed"], host.reloads) == (True, 2)
 
 
-@pytest.mark.option("processes")
 @pytest.mark.parametrize("family", [socket.AF_INET, socket.AF_INET6])
 def test_a_connected_process_has_the_endpoints_of_its_start(host, monkeypatch, family):
     monkeypatch.setattr(history, "DIRECTORY", str(host.folder / "run"))
@@ -109,16 +112,14 @@ def test_a_connected_process_has_the_endpoints_of_its_start(host, monkeypatch, f
             assert processes("https") == [(client.pid, [], [address])]
 
 
-@pytest.mark.option("secrets")
 def test_an_existing_directory_is_left_as_it_is(host):
     host.dest.mkdir(0o750)
     (host.dest / "other").touch()
     result = host.deliver(secrets={"client.key": "PRIVATE"})
     modes = [path.stat().st_mode & 0o777 for path in (host.dest, host.dest / "client.key")]
-    assert (modes, (host.dest / "other").exists(), "PRIVATE" in str(result)) == ([0o750, 0o600], True, False)
+    assert (modes, (host.dest / "other").exists(), "PRIVATE" in str(result.json)) == ([0o750, 0o600], True, False)
 
 
-@pytest.mark.option("manifest", "flags")
 def test_a_diff_shows_neither_a_former_secret_nor_the_rest_of_a_manifest(host):
     host.deliver({}, secrets={"client.env": "PRIVATE"})
     manifest = host.folder / "pod.yaml"
@@ -131,7 +132,6 @@ def test_a_diff_shows_neither_a_former_secret_nor_the_rest_of_a_manifest(host):
     ]
 
 
-@pytest.mark.option("health_command")
 @pytest.mark.parametrize("fault", ["broken", "sick"])
 def test_a_failed_reload_is_repeated(host, fault):
     host.deliver()
@@ -145,7 +145,7 @@ def test_a_failed_reload_is_repeated(host, fault):
 def test_the_first_files_may_precede_the_client(host):
     (host.folder / "broken").touch()
     (host.folder / "sick").touch()
-    assert host.deliver()["warnings"]
+    assert host.deliver().warnings
     assert not host.deliver()["changed"]
 
 
@@ -159,8 +159,7 @@ def test_a_running_client_that_its_first_reload_broke_keeps_failing(host):
     assert host.fails(reload_command=breaks) == host.fails(reload_command=breaks) == "restart_failed"
 
 
-@pytest.mark.option("owner")
-@pytest.mark.parametrize("options", [{"owner": "no-such-user"}, {"files": {"../a": ""}}, {"dest": "/dev/null/a"}])
+@pytest.mark.parametrize("options", [{"owner": "no-such-user"}, {"dest": "/dev/null/a"}])
 def test_bad_input_changes_nothing(host, options):
     assert (host.fails(**options), list(host.folder.iterdir())) == ("preflight_failed", [])
 
@@ -174,7 +173,6 @@ def test_a_pod_that_is_not_installed_yet_is_not_reloaded(host):
     assert (host.dest / "client.env").read_text() == FILES["client.env"]
 
 
-@pytest.mark.option("certificate")
 def test_the_certificate_must_fit_its_key_ca_and_name(host):
     old, new = trustme.CA(), trustme.CA()
     leaf, bundles = old.issue_cert("app", common_name="app"), [ca.cert_pem.bytes().decode() for ca in (old, new)]
@@ -195,32 +193,78 @@ def test_the_certificate_must_fit_its_key_ca_and_name(host):
     assert inspect() == (True, False)
 
 
-@pytest.mark.option("request_reload")
 @pytest.mark.parametrize(("check_mode", "reloads"), [(False, 2), (True, 1)])
 def test_a_requested_reload_happens_in_the_next_run(host, check_mode, reloads):
     host.deliver()
-    assert host.deliver(CHANGED, check_mode, request_reload=True)["changed"]
+    assert call_function(
+        client_files.request_reload, check_mode, dest=host.dest, reload_command=host.reload_command
+    ).changed
     assert (host.reloads, (host.dest / "client.env").read_text()) == (1, FILES["client.env"])
     host.deliver()
     assert host.reloads == reloads
 
 
-@pytest.mark.option("wait_timeout")
+def test_no_reload_is_requested_for_a_client_without_files(host):
+    assert not call_function(client_files.request_reload, dest=host.dest, reload_command=host.reload_command).changed
+    assert not host.dest.exists()
+
+
+def settings_with(host, password):
+    return ClientConfig("app", PATRONI, str(host.dest), ("http://127.0.0.1:1",), password).files()
+
+
+@pytest.mark.parametrize("command", ["reload_command", "health_command"])
+@pytest.mark.parametrize(
+    "script",
+    [
+        "cat client.env",
+        "cat etcd3.yml",
+        "cat client.key",
+        "echo $(cat client.key)",
+        '. ./client.env; printf %s "$ETCDCTL_PASSWORD"',
+        ". ./client.env; printf '%s ' $ETCDCTL_PASSWORD",
+        "echo former-sesame",
+        # The shown end of the output would begin within the password.
+        '. ./client.env; printf "%s%490s" "$ETCDCTL_PASSWORD" .',
+    ],
+)
+def test_a_failed_command_shows_neither_the_password_nor_the_key(host, command, script):
+    key = "-----BEGIN PRIVATE KEY-----\nsesameA\nsesameB\n-----END PRIVATE KEY-----\n"
+    host.deliver({}, secrets={**settings_with(host, "former-sesame"), "client.key": key})
+    failing = ["sh", "-c", f'cd "$0"; {script}; exit 1', str(host.dest)]
+    run = host.call({}, secrets=settings_with(host, 'sesame  "$\\ä sesame'), wait_timeout=0.5, **{command: failing})
+    assert (run.error, "********" in run.message, "sesame" in str(run.json)) == ("restart_failed", True, False)
+
+
+def test_the_warning_about_a_first_reload_shows_no_secret(host):
+    (host.folder / "sick").touch()
+    failing = ["sh", "-c", 'cd "$0"; cat client.key client.env; exit 1', str(host.dest)]
+    run = host.deliver({}, secrets={**settings_with(host, "sesame"), "client.key": "sesame2\n"}, reload_command=failing)
+    assert ('ETCDCTL_USER="app"' in run.warnings, "sesame" in run.warnings) == (True, False)
+
+
 def test_the_reload_has_the_wait_timeout(host, monkeypatch):
     commands = fake_function(monkeypatch, delivery, "run_user_command")
-    run_task(
-        "client_files", dest=host.dest, owner=str(os.getuid()), files=FILES, reload_command=["reload"], wait_timeout=9
+    call_function(
+        client_files.deliver,
+        dest=host.dest,
+        owner=str(os.getuid()),
+        files=FILES,
+        reload_command=["reload"],
+        wait_timeout=9,
     )
     assert [(list(command.arguments), command.seconds) for command in commands] == [(["reload"], 9)]
 
 
-@pytest.mark.option("access", "request_timeout")
 def test_access_is_tested_with_the_login_and_the_prefixes(host, monkeypatch):
     reads = fake_function(monkeypatch, access, "access_problem", "denied")
     wanted = {"endpoints": ["http://127.0.0.1:1"], "prefixes": ["/app/"], "login": "app:4711"}
-    assert not run_task("client_files", dest=host.dest, access=wanted)["access_problem"]
+    assert not call_function(client_files.deliver, dest=host.dest, access=wanted)["access_problem"]
     host.deliver()
-    assert run_task("client_files", dest=host.dest, access=wanted, request_timeout=7)["access_problem"] == "denied"
+    assert (
+        call_function(client_files.deliver, dest=host.dest, access=wanted, request_timeout=7)["access_problem"]
+        == "denied"
+    )
     (read,) = reads
     assert {"endpoints": read.urls, "prefixes": read.prefixes, "login": read.login} == wanted
     assert (read.directory, read.timeout) == (str(host.dest), 7)
@@ -229,7 +273,7 @@ def test_access_is_tested_with_the_login_and_the_prefixes(host, monkeypatch):
 def test_the_handshake_is_tested_at_the_given_urls(host, monkeypatch):
     handshakes = fake_function(monkeypatch, client_files, "handshake_problem", "rejected")
     urls = ["https://127.0.0.1:1"]
-    result = run_task("client_files", dest=host.dest, certificate={"accepted_by": urls}, request_timeout=7)
+    result = call_function(client_files.deliver, dest=host.dest, certificate={"accepted_by": urls}, request_timeout=7)
     assert (result["tls_problem"], [(call.urls, call.timeout) for call in handshakes]) == ("rejected", [(urls, 7)])
 
 

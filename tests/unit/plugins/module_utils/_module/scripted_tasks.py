@@ -15,7 +15,7 @@ from unittest import mock
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function, run_main
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, ScriptedPool, client_url
 
 IMPLEMENTATIONS = "ansible_collections.quorum.etcd.plugins.module_utils._functions"
@@ -31,7 +31,20 @@ def cluster_of(voters, learners=0, **attributes):
 
 def run_task(module, cluster, check_mode=False, **options):
     """Returns the module's result. The endpoint is m1's, unless the options name others."""
-    implementation = importlib.import_module(f"{IMPLEMENTATIONS}.{module}")
+    with _scripted(f"{IMPLEMENTATIONS}.{module}", cluster):
+        return run_main(module, {"endpoints": [client_url(1)], **options}, check_mode)
+
+
+def call_on(cluster, function, **arguments):
+    """Returns the result of a function that is called as by the role, with m1's endpoint."""
+    with _scripted(function.__module__, cluster):
+        return call_function(function, connection={"endpoints": [client_url(1)]}, **arguments)
+
+
+@contextlib.contextmanager
+def _scripted(implementation_name, cluster):
+    """Connects a file of `_functions` to the scripted cluster and its clock, and forbids any other connection."""
+    implementation = importlib.import_module(implementation_name)
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ETCDCTL_")}
     connect = mock.Mock(side_effect=AssertionError("the module has bypassed the scripted cluster"))
     patches = (
@@ -44,9 +57,8 @@ def run_task(module, cluster, check_mode=False, **options):
     with contextlib.ExitStack() as stack:
         for patch in patches:
             stack.enter_context(patch)
-        run = run_main(module, {"endpoints": [client_url(1)], **options}, check_mode)
+        yield
     connect.assert_not_called()
-    return run
 
 
 def among_unrelated(code):

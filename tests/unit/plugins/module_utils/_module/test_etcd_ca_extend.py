@@ -6,8 +6,8 @@
 import pytest
 
 from tests.support.trees import read_tree
-from tests.unit.plugins.module_utils._module.host_tasks import mode_of, run_task
 from tests.unit.plugins.module_utils._functions.test_ca_files import PASSPHRASE, create_ca, days_left
+from tests.unit.plugins.module_utils._module.host_tasks import mode_of, run_task
 from tests.unit.plugins.module_utils._operations.tls.test_expired_files import load
 
 

@@ -8,10 +8,11 @@ from functools import partial
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Probe
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_member import ensure_member
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster import liveness
 
 from tests.support.accepted_codes import all_codes_but
-from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
+from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, call_on, cluster_of, run_task
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, client_url, peer_url
 
 etcd_member = partial(run_task, "etcd_member")
@@ -408,3 +409,9 @@ def test_no_code_allows_the_removal_of_the_last_voter():
     accept = ["would_lose_quorum", *all_codes_but("would_lose_quorum")]
     assert etcd_member(cluster, **REMOVE_LEADER, accept=accept).refusal == "last_member"
     assert cluster.voters == [1]
+
+
+@pytest.mark.parametrize("is_interim", [False, True])
+def test_only_the_last_change_warns_of_the_fault_tolerance(is_interim):
+    run = call_on(cluster_of(3), ensure_member, name="m3", state="absent", is_interim=is_interim)
+    assert (run.done, bool(run.warnings)) == (["remove"], not is_interim)

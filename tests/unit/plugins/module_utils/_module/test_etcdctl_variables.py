@@ -9,22 +9,27 @@ import os
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.net.addresses import InvalidEndpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.connection import connection_of
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     CONNECTION,
-    connection_of,
+    connection_options,
     environment_warnings,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import connection_options
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import validate_connection
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcdctl_variables import ignored_variable_warnings
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import parse_options
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.endpoint_pool import EndpointPool
+
+
+def connection_for(options):
+    return connection_of(connection_options(options))
 
 
 @pytest.fixture
 def options_with(monkeypatch):
     def parse(variables, **given):
         monkeypatch.setattr(os, "environ", {f"ETCDCTL_{name}": value for name, value in variables.items()})
-        return connection_options(given)
+        return validate_connection(given)
 
     return parse
 
@@ -46,7 +51,7 @@ def options_with(monkeypatch):
     ],
 )
 def test_the_scheme_is_the_one_that_etcdctl_uses(options_with, variables, given, url):
-    connection = connection_of(options_with(variables, **given))
+    connection = connection_for(options_with(variables, **given))
     assert (EndpointPool(connection).given, connection.validate_certs) == ((url,), True)
 
 
@@ -112,11 +117,11 @@ def test_ignored_variables_cause_warnings_without_secrets(options_with, variable
 )
 def test_a_variable_that_may_mean_another_cluster_or_tls_is_an_error(options_with, variables):
     with pytest.raises(InvalidEndpoint, match=f"ETCDCTL_{next(iter(variables))}"):
-        connection_of(options_with(variables))
+        connection_for(options_with(variables))
 
 
 def test_endpoints_replace_the_discovery_of_etcdctl(options_with):
-    assert connection_of(options_with({"DISCOVERY_SRV": "example.org"}, endpoints=["a:1"])).endpoints == ("a:1",)
+    assert connection_for(options_with({"DISCOVERY_SRV": "example.org"}, endpoints=["a:1"])).endpoints == ("a:1",)
 
 
 def test_a_task_without_a_connection_gets_no_warning(options_with):

@@ -10,9 +10,9 @@ import os
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import (
     InventoryError,
-    connection_options,
     describe_members,
     inventory_warnings,
+    validate_connection,
 )
 
 
@@ -52,7 +52,7 @@ def _no_settings_from_outside(monkeypatch):
 def test_options_come_from_the_file_then_from_the_environment(given, environment, expected, monkeypatch):
     for name, value in environment.items():
         monkeypatch.setenv(name, value)
-    options = connection_options(given)
+    options = validate_connection(given)
     assert {name: options[name] for name in expected} == expected
 
 
@@ -67,7 +67,7 @@ def test_options_come_from_the_file_then_from_the_environment(given, environment
 )
 def test_options_that_cannot_be_are_refused(given, problem):
     with pytest.raises(InventoryError) as refused:
-        connection_options(given)
+        validate_connection(given)
     assert str(refused.value) == problem
 
 
@@ -83,7 +83,7 @@ def test_options_that_cannot_be_are_refused(given, problem):
 )
 def test_an_endpoint_that_cannot_be_one_is_refused_without_repeating_a_password(endpoint, problem):
     with pytest.raises(InventoryError) as refused:
-        describe_members(connection_options({"endpoints": [endpoint]}))
+        describe_members(validate_connection({"endpoints": [endpoint]}))
     assert str(refused.value) == f"{problem} Correct endpoints: they must be client URLs of etcd members."
 
 

@@ -14,20 +14,19 @@ from unittest import mock
 import pytest
 from ansible.module_utils import basic
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import connection_of
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.connection import connection_of
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import connection_options
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule, is_canonical
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
 
 from tests.support.documentation import argument_spec, module_class, module_files
 
 A, B = "http://a:2380", "http://b:2380"
-HOST = {"name": "n1", "peer_urls": [A], "running": True, "data_dir": {"state": "data"}}
 REQUIRED = {
     "member": {"name": "n1"},
     "snapshot": {"dest": "/s.db"},
     "data_dir_snapshot": {"dest": "/s.db", "data_dir": "/d"},
     "snapshot_restore": {"snapshot": "/s.db", "data_dir": "/d", "name": "n1", "initial_cluster": {"n1": [A]}},
-    "cluster_plan": {"hosts": [HOST]},
 }
 MODULES = [path.stem for path in module_files() if issubclass(module_class(path.stem) or object, EtcdModule)]
 spec_of = functools.cache(argument_spec)
@@ -73,7 +72,6 @@ def warn(monkeypatch):
         ("member", "release", "3.6.0-rc.1", ["v3.6.0-rc.1"]),
         ("member", "ca_cert", None, ["", " "]),
         ("downgrade", "release", "3.6", [3.6, "v3.6"]),
-        ("cluster_plan", "upgrade_to", "3.6.16", ["v3.6.16"]),
         ("defrag", "min_size", 8 << 30, ["8GiB", " 8 gib", "8589934592", 8589934592.0, "8589934592.0"]),
         ("defrag", "members", ["1", "2"], ["1, 2", [1, 2], "[1,2]", "1\n2"]),
         ("member", "endpoints", ["[::1]:1", "http://[::2]:2"], ["[::1]:1,http://[::2]:2", "[[::1]:1, http://[::2]:2]"]),
@@ -109,7 +107,7 @@ def warn(monkeypatch):
         ("member", "endpoints", [""], [""]),
         ("defrag", "members", [","], [","]),
         ("member", "member_id", "", [" "]),
-        ("cluster_plan", "upgrade_to", "", [" "]),
+        ("downgrade", "release", "", [" "]),
     ],
 )
 def test_forms_give_the_clean_value(module, option, clean, forms):
@@ -129,8 +127,7 @@ def test_forms_give_the_clean_value(module, option, clean, forms):
         ("snapshot", "dest", ["", " ", None, "~no-such-user/s.db"]),
         ("defrag", "min_size", ["large", "8G", True]),
         ("snapshot_restore", "initial_cluster", [A, "n1=", f"={A}", {"n1": None}, "{", 5]),
-        ("cluster_plan", "restore_from", ["", "/s.db", {"path": "/s.db"}]),
-        ("cluster_plan", "hosts", ["n1,n2", [{**HOST, "data_dir": {"state": "data", "member_id": "n1"}}]]),
+        ("cluster_info", "desired_members", ["n1,n2", [{"name": False, "peer_urls": [A]}]]),
     ],
 )
 def test_invalid_value_names_the_option_and_masks_the_password(module, option, values):
@@ -179,7 +176,8 @@ def test_password_of_another_type_is_refused_and_not_shown(password):
 
 def test_empty_connection_options_are_unset():
     empty = dict.fromkeys(("ca_cert", "client_cert", "client_key", "username", "password", "request_timeout"), "")
-    assert connection_of(load("member", **empty)) == connection_of(load("member"))
+    with_empty, without = connection_options(load("member", **empty)), connection_options(load("member"))
+    assert connection_of(with_empty) == connection_of(without)
 
 
 SCALARS = [

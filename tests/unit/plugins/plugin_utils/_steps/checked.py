@@ -13,25 +13,25 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import STEPS
 from tests.support.module_results import refused
 from tests.support.recorder import CONTROLLER, HELD, SUMMARY, Recorder
 
-RENEWAL = "etcd_host_lease renewed"
+RENEWAL = "host_lease renew"
 # The commands that change nothing, and so may run in check mode.
 QUERIES = (
-    *("df", "getent", "journalctl", "dpkg --search", "dpkg --dry-run", "ufw status", "ufw --dry-run"),
+    *("getent", "journalctl", "dpkg --search", "dpkg --dry-run", "ufw status", "ufw --dry-run"),
     "firewall-cmd --state",
 )
 # The calls whose failure does not end their step at once, and why.
-INFO, INSPECTION = "etcd_cluster_info", "etcd_host_info"
+INFO, INSPECTION = "etcd_cluster_info", "host_info"
 HOLDS = ("apt-mark", "dnf versionlock")
 FIREWALLS = ("firewall-cmd --state", "ufw status")
 TOLERATED = {
     # They report what they cannot read, or a later task does.
     **dict.fromkeys(("reports.query", "reports.compare", "uninstall.query", "identity.verify", SUMMARY), (INFO,)),
-    "reports.try_handshakes": ("etcd_served_certificate",),
+    "reports.try_handshakes": ("served_certificate",),
     "diagnosis.status": (
-        *("member_data", "member_replay", "etcd_cluster_plan", "etcd_data_dir_info", "etcd_recovery_plan"),
+        *("member_data", "member_replay", "cluster_plan", "etcd_data_dir_info", "recovery_plan"),
     ),
-    "diagnosis.check": ("etcd_cluster_plan", "member_data"),
-    "drift.compare_host": (INSPECTION, "slurp"),
+    "diagnosis.check": ("cluster_plan", "member_data"),
+    "drift.compare_host": (INSPECTION, "probes read_file"),
     **dict.fromkeys(
         ("drift.compare_access", "plan.show_other_changes", "restore.verify_access"),
         ("etcd_authentication", "etcd_role", "etcd_user"),
@@ -48,9 +48,9 @@ TOLERATED = {
     "plan.cluster": (INFO, "etcd_authentication"),
     **dict.fromkeys(("jobs.install", "root_password.store"), ("etcd_user",)),
     # A backup must also work on a full disk.
-    "protections.record_encryption": ("etcd_host_files",),
+    "protections.record_encryption": ("host_files",),
     # They try again.
-    "replay.apply": ("member_replay", "member_backups described", INFO),
+    "replay.apply": ("member_replay", "member_backups describe", INFO),
     "restore_keys.plan": ("member_replay", INFO),
     "change.finish": (INFO,),
     "members.promote": ("etcd_member",),
@@ -63,9 +63,9 @@ TOLERATED = {
     "jobs.run_once": ("systemctl start", "journalctl"),
     # The cleanup continues, and the host of a removed member may be dead.
     "lease.release": ("member_change", RENEWAL, "host_cleanup", "member_service"),
-    "snapshot_files.clean_up": ("member_backups discarded",),
+    "snapshot_files.clean_up": ("transfers discard",),
     "maintenance.clean_up": ("member_data",),
-    "former_hosts.clean": ("member_discovery_info", "member_data", "host_cleanup"),
+    "former_hosts.clean": ("host_discovery", "member_data", "host_cleanup"),
 }
 # What a step may still write after a failure.
 CLEANUP = {"install.stage_version": ["host_cleanup"]}
@@ -77,8 +77,11 @@ def writes(step, start=0):
 
 
 def _is_query(call):
-    is_search = call.matches("find") and "--extract" not in call.text
-    return is_search or "--query-port" in call.text or any(map(call.matches, QUERIES))
+    return call.function == "query" and ("--query-port" in call.text or _is_search(call) or any(map(call.matches, QUERIES)))
+
+
+def _is_search(call):
+    return call.matches("find") and "--extract" not in call.text
 
 
 def play(name, state, options=None, leases=None, seconds=0, **answers):
@@ -98,7 +101,7 @@ def play(name, state, options=None, leases=None, seconds=0, **answers):
     again = partial(run, ignore_errors=True)
     _check_read_only(partial(again, leases={}), state._variables)
     step = run()
-    if name == SUMMARY or not STEPS[name][1].writes:
+    if not STEPS[name][1].writes:
         assert not writes(step), f"a reading step has written: {writes(step)}"
     elif STEPS[name][1].renews_lease:
         _check_lost_lease(partial(again, answers={**answers, RENEWAL: refused("lease_lost")}), step, leases)

@@ -13,7 +13,7 @@ from tests.unit.plugins.module_utils._core.role.runs import Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import renewing
 
-READ = "etcd_ca_info"
+READ = "ca_info"
 
 
 def with_ca(entry_point="rotate_certificates", **fields):
@@ -32,7 +32,7 @@ def test_the_cas_are_read_on_their_own_host():
 
 
 def test_no_cas_are_created_in_a_directory_that_cannot_be_read():
-    step = play("ca.read", Run().context(), etcd_ca_info={"failed": True, "msg": "denied", "permission_denied": True})
+    step = play("ca.read", Run().context(), ca_info={"failed": True, "msg": "denied", "permission_denied": True})
     assert (step.outcome, step.result["creation_problems"], step.warnings) == ("ok", ["denied"], ["denied"])
 
 

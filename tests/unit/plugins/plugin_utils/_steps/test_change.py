@@ -13,7 +13,7 @@ from tests.unit.plugins.module_utils._core.role.runs import PKI, SCRIPT, SETTING
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import foreign, renewing
 
-COMMIT, RELEASE, HANDSHAKE = "member_change committed", "etcd_host_lease absent", "etcd_served_certificate"
+COMMIT, RELEASE, HANDSHAKE = "member_change commit", "host_lease release", "served_certificate"
 
 
 def finishing(run=None, **plan):
@@ -24,7 +24,7 @@ def finishing(run=None, **plan):
 
 def test_keys_are_staged_as_secrets_and_tested_before_they_are_live():
     step = play("change.stage", renewing(Run()).context())
-    args = step.args("member_change staged")
+    args = step.args("member_change stage")
     assert (args["secrets"][f"{PKI}/peer.key"], args["run_id"], len(args["certificates"])) == ("KEY2", RUN_ID, 3)
     assert "KEY" not in str(args["files"])
     assert args["preflight"]["unit"] == "unit"
@@ -45,7 +45,7 @@ def test_an_expired_ca_changes_only_the_mark_in_the_live_settings(together, cont
     live = {"content": base64.b64encode(b'A=1\nQUORUM_ETCD_TRUST="0123"').decode()}
     step = play("change.stage_usable_certificates", state, slurp=live)
     assert [one["content"] for one in step.args("member_change")["files"] if one["path"] == SETTINGS] == contents
-    assert all(call.is_secret for call in step.all("slurp"))
+    assert all(call.is_secret for call in step.all("probes read_file"))
 
 
 def test_only_files_that_the_running_member_does_not_use_are_activated_early():
@@ -57,7 +57,7 @@ def test_only_files_that_the_running_member_does_not_use_are_activated_early():
 
 def test_new_certificates_are_committed_only_once_they_are_served():
     activation, commit = play("change.renew_certificates", Run().context(move={"host": "h1"})).calls
-    assert (activation.label, commit.label, commit.args["only"]) == ("member_change activated", COMMIT, [])
+    assert (activation.label, commit.label, commit.args["only"]) == ("member_change activate", COMMIT, [])
     assert SETTINGS not in activation.args["only"]
     assert "served_at" in commit.args["handshakes"]["certificates"][0]
 
@@ -89,9 +89,9 @@ def test_without_a_staged_change_the_script_and_the_history_are_written_directly
     run.observed()["files"][SCRIPT] = run.observed()["history"]["record"] = None
     run.observed()["service"].update(enabled=False, dependents=["app.service"])
     step = play("change.finish", run.context())
-    written = [call.args["files"][0]["path"] for call in step.all("etcd_host_files")]
+    written = [call.args["files"][0]["path"] for call in step.all("host_files")]
     assert written == [SCRIPT, "/var/lib/quorum-etcd/etcd.history.json"]
-    assert step.labels[2:] == ["member_service enabled", HANDSHAKE, RELEASE, "member_service dependents_started"]
+    assert step.labels[2:] == ["member_service enable", HANDSHAKE, RELEASE, "member_service start_dependents"]
 
 
 @pytest.mark.parametrize(
@@ -135,5 +135,5 @@ def test_check_mode_shows_the_script_only_on_a_deployed_host(is_deployed):
     run = finishing(Run(check_mode=True, is_deployed=is_deployed))
     run.observed()["files"][SCRIPT] = None
     step = play("change.finish", run.context())
-    shown = [call.args["files"][0]["path"] for call in step.all("etcd_host_files")]
+    shown = [call.args["files"][0]["path"] for call in step.all("host_files")]
     assert (step.outcome, SCRIPT in shown) == ("ok", is_deployed)

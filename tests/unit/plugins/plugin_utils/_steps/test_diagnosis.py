@@ -38,7 +38,7 @@ def diagnosed(name, incident, **answers):
 
 
 def test_a_healthy_cluster_costs_no_further_call():
-    assert diagnosed("diagnosis.status", Incident()).labels == ["etcd_host_lease", "etcd_cluster_info"]
+    assert diagnosed("diagnosis.status", Incident()).labels == ["host_lease", "etcd_cluster_info"]
 
 
 def test_a_cluster_that_does_not_respond_fails_the_status():
@@ -129,21 +129,21 @@ def test_check_reads_no_database_if_the_comparison_is_off():
 
 @pytest.mark.parametrize(("answer", "is_offered"), [({"changed": True}, True), (refused("no_quorum"), False)])
 def test_the_planner_is_asked_once_and_changes_nothing(answer, is_offered):
-    step = diagnosed("diagnosis.status", Incident().down("h2").down("h3"), etcd_cluster_plan=answer)
+    step = diagnosed("diagnosis.status", Incident().down("h2").down("h3"), cluster_plan=answer)
     assert ("quorum.etcd.deploy" in step.result["findings"][0]["next_step"]) == is_offered
-    assert (len(step.all("etcd_cluster_plan")), step.result["changed"]) == (1, False)
+    assert (len(step.all("cluster_plan")), step.result["changed"]) == (1, False)
 
 
 @pytest.mark.parametrize(("answer", "playbook"), [({}, "replace"), (refused("no_quorum"), "recover")])
 def test_a_refusal_offers_no_rebuild_that_would_be_refused(answer, playbook):
     lost = refused("data_lost", terms.rebuild("n2"))
     incident = Incident(entry_point="main").emptied("h2").emptied("h3")
-    step = diagnosed("plan.cluster", incident, etcd_cluster_plan=[lost, answer], etcd_cluster_info=error("timeout"))
+    step = diagnosed("plan.cluster", incident, cluster_plan=[lost, answer], etcd_cluster_info=error("timeout"))
     assert f"quorum.etcd.{playbook}" in step.result["refusal"]["next_step"]
 
 
 @pytest.mark.parametrize(
-    ("inspection", "causes"), [({}, ["data_damaged"]), ({"etcd_host_info": LOST}, [])], ids=["inspected", "failed too"]
+    ("inspection", "causes"), [({}, ["data_damaged"]), ({"host_info": LOST}, [])], ids=["inspected", "failed too"]
 )
 def test_a_symptom_keeps_its_code_and_gets_its_cause(inspection, causes):
     incident = Incident(entry_point="main").down("h2", CRC)
@@ -153,11 +153,11 @@ def test_a_symptom_keeps_its_code_and_gets_its_cause(inspection, causes):
 
 def test_the_planner_of_a_recovery_gets_the_data_of_every_host():
     incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
-    step = diagnosed("diagnosis.status", incident, etcd_recovery_plan=refused("no_survivor"))
+    step = diagnosed("diagnosis.status", incident, recovery_plan=refused("no_survivor"))
     assert [(call.host, call.args["count_keys"]) for call in step.all("etcd_data_dir_info")] == [
         (host, True) for host in HOSTS
     ]
-    assert [host["name"] for host in step.args("etcd_recovery_plan")["hosts"]] == ["n1", "n2", "n3"]
+    assert [host["name"] for host in step.args("recovery_plan")["hosts"]] == ["n1", "n2", "n3"]
     assert playbooks(step.result["findings"][0]) == ["restore"]
 
 
@@ -170,19 +170,19 @@ def test_a_later_backup_is_advised_instead_of_a_recovery():
         "diagnosis.status",
         incident,
         member_replay={"states": [saved._asdict()]},
-        etcd_recovery_plan=refused(refusal.code, refusal.next_step),
+        recovery_plan=refused(refusal.code, refusal.next_step),
     )
 
     outage = step.result["findings"][0]
-    assert [state["host"] for state in step.args("etcd_recovery_plan")["known_states"]] == list(HOSTS)
+    assert [state["host"] for state in step.args("recovery_plan")["known_states"]] == list(HOSTS)
     assert playbooks(outage) == ["restore"]
     assert "-e etcd_cluster_restore_from=/later.db -e etcd_cluster_restore_until=end" in outage["next_step"]
 
 
 def test_the_planner_of_a_recovery_connects_like_the_query_and_gets_no_consent():
     incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
-    step = diagnosed("diagnosis.status", incident, etcd_recovery_plan=refused("no_survivor"))
-    query, planning = step.args("etcd_cluster_info"), step.args("etcd_recovery_plan")
+    step = diagnosed("diagnosis.status", incident, recovery_plan=refused("no_survivor"))
+    query, planning = step.args("etcd_cluster_info"), step.args("recovery_plan")
     for name in ("endpoints", "ca_cert", "request_timeout"):
         assert planning[name] == query[name]
     assert planning["accept"] == []
@@ -191,13 +191,13 @@ def test_the_planner_of_a_recovery_connects_like_the_query_and_gets_no_consent()
 def test_a_host_that_is_lost_meanwhile_does_not_end_the_diagnosis():
     incident = Incident(entry_point="main").silent("h2")
     answers = [{}, AnsibleConnectionFailure("no route"), {}]
-    step = diagnosed("members.stop", incident, etcd_gate=refused("no_quorum"), etcd_host_info=answers)
+    step = diagnosed("members.stop", incident, etcd_gate=refused("no_quorum"), host_info=answers)
     assert "host_unreachable" in [one["code"] for one in step.result["findings"]]
 
 
 @pytest.mark.parametrize(
     ("name", "failure", "is_offered"),
-    [("plan.cluster", "etcd_cluster_plan", False), ("members.stop", "etcd_gate", True)],
+    [("plan.cluster", "cluster_plan", False), ("members.stop", "etcd_gate", True)],
 )
 def test_only_a_refused_plan_rules_out_its_own_playbook(name, failure, is_offered):
     """The members were running when the plan was made, and are stopped now."""

@@ -25,7 +25,7 @@ def compare(run, **answers):
         backups=run.observed()["backups"], files={**like_plan.observed()["files"], **run.observed()["files"]}
     )
     like_plan.observed()["contents"] = {f"{PKI}/{name}.crt": "BUNDLE" for name in ("ca", "peer-ca")}
-    return play("drift.compare_host", run.context(), **{"etcd_host_info": inspection(like_plan.observed()), **answers})
+    return play("drift.compare_host", run.context(), **{"host_info": inspection(like_plan.observed()), **answers})
 
 
 def kinds(step):
@@ -36,14 +36,14 @@ def test_a_job_with_another_password_is_found_without_showing_it():
     run = with_password(installed(Run("check", backup_schedule="daily")))
     run.observed()["files"]["/etc/etcd/backup.conf"] = "other"
     step = compare(run, slurp={"content": base64.b64encode(b'{"connection": {"password": "old"}}').decode()})
-    assert ("job_login" in kinds(step), [call.is_secret for call in step.all("slurp")]) == (True, [True])
+    assert ("job_login" in kinds(step), [call.is_secret for call in step.all("probes read_file")]) == (True, [True])
 
 
 @pytest.mark.parametrize(
     ("options", "answers", "has_obstacle"),
     [
-        ({}, {"etcd_host_info": [AnsibleConnectionFailure("no route"), {}]}, False),
-        ({}, {"etcd_host_info": error("server_error")}, False),
+        ({}, {"host_info": [AnsibleConnectionFailure("no route"), {}]}, False),
+        ({}, {"host_info": error("server_error")}, False),
         ({"problems": ["etcd_cluster_preset is wrong."], "tls": False}, {}, False),
         (GIVEN, {"lookup": AnsibleError("there is no /a.pem")}, True),
     ],

@@ -41,7 +41,7 @@ def test_the_renewals_are_written_to_the_ca_directory_and_the_hosts():
 
 @pytest.mark.parametrize(
     ("file", "labels"),
-    [(LEAF, ["member_service started"]), (CA, ["member_service dependents_recorded", "systemctl restart"])],
+    [(LEAF, ["member_service start"]), (CA, ["member_service record_dependents", "systemctl restart"])],
 )
 def test_a_member_restarts_only_for_an_expired_ca(file, labels):
     assert play("expired.start", adopting(file).context()).labels == labels

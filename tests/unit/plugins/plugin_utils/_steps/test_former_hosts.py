@@ -17,7 +17,7 @@ FOUND = {"instances": [{key: OWN[key] for key in ("supervisor", "settings", "man
 def clean(name, member_id, *others, found=FOUND, **data):
     state = leaving("remove", name, *others).context()
     stored = {"data": {"member_id": member_id, **data}}
-    return play("former_hosts.clean", state, member_discovery_info=found, member_data=stored)
+    return play("former_hosts.clean", state, host_discovery=found, member_data=stored)
 
 
 @pytest.mark.parametrize(("name", "member_id", "host"), [("n3", "a3", "h3"), ("n4", "a4", "n4")])

@@ -44,16 +44,16 @@ def checking(entry_point="main", **options):
 def test_a_run_that_changes_the_cluster_takes_a_hosts_lease_before_it_inspects(name):
     state = Run().context("h2")
     step = play(f"hosts.{name}", state, leases={"h1": HELD})
-    assert (step.labels, list(step.leases)) == (["etcd_host_lease", "etcd_host_info"], ["h1", "h2"])
-    assert play(f"hosts.{name}", state, leases={}).labels == ["etcd_host_info"]
+    assert (step.labels, list(step.leases)) == (["host_lease", "host_info"], ["h1", "h2"])
+    assert play(f"hosts.{name}", state, leases={}).labels == ["host_info"]
 
 
 def test_status_collects_the_evidence_in_its_inspection():
     step = play("hosts.inspect_briefly", Run("status").context())
-    assert (step.args("etcd_host_info")["evidence"]["unit"], len(step.result["requested"])) == ("etcd", 2)
+    assert (step.args("host_info")["evidence"]["unit"], len(step.result["requested"])) == ("etcd", 2)
 
 
-@pytest.mark.parametrize(("record", "labels"), [("checksum", ["member_change absent", "etcd_host_info"]), (None, [])])
+@pytest.mark.parametrize(("record", "labels"), [("checksum", ["member_change resolve", "host_info"]), (None, [])])
 def test_an_interrupted_change_is_undone_and_the_host_inspected_again(record, labels):
     run = Run()
     run.observed()["files"][CHANGE_RECORD] = record
@@ -147,5 +147,5 @@ def test_without_the_ca_keys_a_host_keeps_trusting_its_installed_bundles():
     run = Run()
     run.ca.update(usable=[], keys={})
     inspection = {"contents": {f"{PKI}/ca.crt": "INSTALLED", f"{PKI}/peer-ca.crt": "INSTALLED PEER"}}
-    step = play("hosts.inspect", run.context(), etcd_host_info=inspection)
+    step = play("hosts.inspect", run.context(), host_info=inspection)
     assert step.result["trust"]["bundles"] == ["INSTALLED", "INSTALLED PEER"]

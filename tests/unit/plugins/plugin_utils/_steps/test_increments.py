@@ -57,7 +57,7 @@ def step_with():
 
 
 def applied(step):
-    args = step.args("member_replay applied")
+    args = step.args("member_replay")
     return args["last_index"], args["uses_wal"]
 
 
@@ -82,12 +82,12 @@ def test_wal_continues_the_archive_if_it_has_more(step_with, until, end, fields,
     step = step_with(replaying(until, [end] * 3), fields)
 
     assert applied(step) == expected
-    assert step.args("member_replay applied")["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
+    assert step.args("member_replay")["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
 
 
 @pytest.mark.parametrize(("end", "expected"), [(20, (20, True)), (12, (15, False))])
 def test_deletions_are_searched_in_the_archive_and_in_a_wal_that_has_more(step_with, end, expected):
-    args = step_with(replaying("", [end] * 3, check_mode=True)).args("member_replay searched")
+    args = step_with(replaying("", [end] * 3, check_mode=True)).args("member_replay_search search")
 
     assert (args["last_index"], args["uses_wal"]) == expected
     assert args["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
@@ -164,7 +164,7 @@ def test_increments_on_a_host_are_not_transferred_for_its_own_replay(step_with):
 
     assert [call.args["state"] for call in step.calls] == ["collected", "searched", "applied"]
     assert {call.host for call in step.calls} == {"h2"}
-    assert not step.args("member_replay collected")["request"]["stops_at_target"]
+    assert not step.args("increments")["request"]["stops_at_target"]
 
 
 @pytest.mark.parametrize("state", ["collected", "received"])
@@ -178,8 +178,8 @@ def test_increments_are_staged_with_the_directories_of_the_member(step_with, sta
 def test_increments_go_to_the_host_with_the_longest_wal(step_with):
     step = step_with(replaying(ends=(20, 9, 9), holder="h2"))
 
-    (received,) = step.all("member_replay received")
-    (fetched,) = [call for call in step.all("member_backups fetched") if call.args["path"] == BUNDLE]
+    (received,) = step.all("transfers verify_copy")
+    (fetched,) = [call for call in step.all("transfers stage_for_fetch") if call.args["path"] == BUNDLE]
     assert (fetched.host, received.host) == ("h2", "h1")
     assert (received.args["src"], received.args["sha256"]) == (fetched.args["dest"], ARCHIVE["sha256"])
 
@@ -191,7 +191,7 @@ def test_increments_beside_an_encrypted_backup_on_a_host_are_only_evidence(step_
 
     step = step_with(run)
 
-    assert (step.outcome, step.all("member_replay collected")) == (outcome, [])
+    assert (step.outcome, step.all("increments")) == (outcome, [])
 
 
 @pytest.mark.parametrize(("version", "outcome"), [("3.6.16", "ok"), (None, "binary_unavailable")])

@@ -11,7 +11,7 @@ from tests.unit.plugins.plugin_utils._steps.checked import RENEWAL, play
 from tests.unit.plugins.plugin_utils._steps.states import STAGING, upgrading
 
 ARCHIVE = {"install_from": "archive", "archive": "/etcd.tar.gz", "archive_checksum": "sha256:00"}
-STAGE = "member_change staged"
+STAGE = "member_change stage"
 
 
 def on_new_host(**options):
@@ -29,26 +29,26 @@ def test_a_release_is_downloaded_once_on_the_controller(source, labels):
 @pytest.mark.parametrize(
     ("options", "first", "outcome"),
     [
-        ({}, ["etcd_host_files", "setup"], "ok"),
-        (ARCHIVE, ["member_binaries", "etcd_host_info"], "ok"),
+        ({}, ["host_files", "setup"], "ok"),
+        (ARCHIVE, ["member_binaries", "host_info"], "ok"),
         ({"install_from": "present"}, [], "binary_unavailable"),
-        ({**ARCHIVE, "settings": {"no-such-flag": 1}}, ["member_binaries", "etcd_host_info"], "invalid_variable"),
+        ({**ARCHIVE, "settings": {"no-such-flag": 1}}, ["member_binaries", "host_info"], "invalid_variable"),
     ],
 )
 def test_a_new_host_gets_its_binaries_and_is_checked_against_their_version(options, first, outcome):
-    step = play("install.host", on_new_host(**options).context(), etcd_host_info={"version": "3.6.16"})
+    step = play("install.host", on_new_host(**options).context(), host_info={"version": "3.6.16"})
     assert (step.labels[:2], step.outcome) == (first, outcome)
 
 
 def test_a_setting_that_the_new_binary_has_deprecated_causes_a_warning():
     state = on_new_host(**ARCHIVE, settings={"max-snapshots": 2}).context()
-    step = play("install.host", state, etcd_host_info={"version": "3.6.16"})
+    step = play("install.host", state, host_info={"version": "3.6.16"})
     assert (step.outcome, len(step.warnings)) == ("ok", 1)
 
 
 def test_installation_for_a_replay_does_not_mark_the_host_as_new():
     state = on_new_host(**ARCHIVE).context()
-    step = play("install.host", state, {"with_directories": False}, etcd_host_info={"version": "3.6.16"})
+    step = play("install.host", state, {"with_directories": False}, host_info={"version": "3.6.16"})
     assert step.args("member_binaries").get("host_files", {}).keys() <= {"account"}
 
 
@@ -56,14 +56,14 @@ def test_a_host_without_data_is_marked_as_new():
     run = on_new_host()
     run.observed().update(version="3.6.16", skipped=True)
     step = play("install.host", run.context())
-    assert (step.outcome, step.args("etcd_host_files")["files"][0]["path"]) == ("ok", "/etc/etcd/unfinished")
+    assert (step.outcome, step.args("host_files")["files"][0]["path"]) == ("ok", "/etc/etcd/unfinished")
 
 
 @pytest.mark.parametrize(("version", "outcome"), [("3.6.9", "ok"), (None, "binary_unavailable")])
 def test_installed_package_must_have_a_working_binary(version, outcome):
     run = Run()
     run.observed()["version"] = None
-    assert play("install.host", run.context(), etcd_host_info={"version": version}).outcome == outcome
+    assert play("install.host", run.context(), host_info={"version": version}).outcome == outcome
 
 
 @pytest.mark.parametrize(("unheld", "holds"), [(["etcd-server"], ["apt-mark hold"]), ([], [])])
@@ -85,7 +85,7 @@ def test_new_binaries_are_only_staged_and_the_release_knows_where():
 @pytest.mark.parametrize(("version", "outcome"), [("3.7.3", "ok"), ("3.6.16", "binary_unavailable")])
 def test_a_binary_that_the_user_provides_must_have_the_target_version(version, outcome):
     state = upgrading(install_from="present").context()
-    assert play("install.stage_version", state, etcd_host_info={"version": version}).outcome == outcome
+    assert play("install.stage_version", state, host_info={"version": version}).outcome == outcome
 
 
 def test_packages_are_installed_if_a_run_was_killed_after_the_restart():

@@ -19,7 +19,7 @@ def test_only_the_user_of_a_job_can_read_its_root_password_and_its_backups():
     step = play(
         "jobs.install", with_password(Run(backup_schedule="daily", backup_host_dir="/var/backups/etcd")).context()
     )
-    args = step.args("etcd_host_files")
+    args = step.args("host_files")
     assert (step.labels[1:], PASSWORD in str(args["files"])) == ([ENABLE, "systemctl restart"], False)
     assert PASSWORD in args["secrets"]["/etc/etcd/backup.conf"]
     assert args["files"][-1] == {"path": "/etc/etcd/backup.conf", "owner": "etcd", "mode": "0600"}
@@ -31,21 +31,21 @@ def test_only_the_user_of_a_job_can_read_its_root_password_and_its_backups():
 )
 def test_no_job_gets_a_password_that_etcd_rejects(answer, outcome):
     step = play("jobs.install", with_password(Run("upgrade", **ALL)).context(), etcd_user=answer)
-    assert (step.outcome, "etcd_host_files" in step.labels) == (outcome, outcome == "ok")
+    assert (step.outcome, "host_files" in step.labels) == (outcome, outcome == "ok")
 
 
 def test_a_moved_export_deletes_its_old_file_first():
     run = installed(Run(textfile_dir="/textfiles"), {**RUNNING, "working": False})
     step = play("jobs.install", run.context())
     assert "/old/etcd.prom" in step.args("host_cleanup")["paths"]
-    assert step.labels.index("host_cleanup") < step.labels.index("etcd_host_files")
+    assert step.labels.index("host_cleanup") < step.labels.index("host_files")
 
 
 @pytest.mark.parametrize(("command", "checks"), [([], 0), (["cp", "{path}", "/mnt"], 1)])
 def test_a_host_needs_age_only_for_an_offsite_copy(command, checks):
     variables = {"backup_schedule": "daily", "backup_recipients": ["age1"], "backup_host_offsite_command": command}
     step = play("jobs.install", Run("backup").discover(instance(), **variables).context())
-    assert step.labels[: checks + 2] == ["member_preflight", *["member_backups checked"] * checks, "etcd_host_files"]
+    assert step.labels[: checks + 2] == ["member_preflight", *["member_backups check_upload"] * checks, "host_files"]
     if checks:
         assert step.args("member_backups")["host"] == "h1"
 
@@ -54,7 +54,7 @@ def test_a_timer_does_not_start_another_tools_stopped_member():
     run = Run("backup").discover(instance(), backup_schedule="daily")
     run.host()["running"] = False
     step = play("jobs.install", run.context())
-    assert step.labels == ["member_preflight", "etcd_host_files", ENABLE, "systemctl stop"]
+    assert step.labels == ["member_preflight", "host_files", ENABLE, "systemctl stop"]
     assert play("jobs.run_once", run.context(scheduled=step.result)).outcome == "idle"
 
 

@@ -48,7 +48,7 @@ def save(directory, answer=None, **options):
     """Runs the step once, because each run stores a file."""
     state = Run("restore_keys", backup_dir=str(directory), **options).context()
     assert state.desired["saves_history"]
-    answers = {"member_keys saved": answer or sending()}
+    answers = {"member_keys save": answer or sending()}
     return Recorder(state._variables, answers, {}, 0, ignore_errors=True).run("key_history.save")
 
 
@@ -67,7 +67,7 @@ def test_the_snapshot_comes_first_and_retention_does_not_count_it(tmp_path, monk
     step = save(directory)
     (saved,) = catalog.all_backups(str(directory / "history"))
     undo, _overwritten = (shlex.split(command) for command in commands_in("\n".join(step.shown)))
-    assert step.labels == ["member_keys saved", *["member_backups listed"] * len(HOSTS)]
+    assert step.labels == ["member_keys save", *["member_backups list_backups"] * len(HOSTS)]
     assert (step.result["changed"], step.result["path"]) == (True, saved.path)
     assert undo[-5::2] == [
         f"etcd_cluster_restore_from={saved.path}",
@@ -140,8 +140,8 @@ def plan(run, planned=None, history=None, **answers):
     answers = {
         "member_replay": replays(),
         "member_backups": serving(),
-        "member_keys planned": {"outcomes": outcomes(create=1), **(planned or {})},
-        "member_keys searched": {"found": history or EMPTY_HISTORY},
+        "member_keys plan": {"outcomes": outcomes(create=1), **(planned or {})},
+        "member_keys search": {"found": history or EMPTY_HISTORY},
         **answers,
     }
     return play("restore_keys.plan", run.context(), **answers)
@@ -161,7 +161,7 @@ def test_the_revision_must_be_in_the_snapshot(compacted, revision, outcome):
 @pytest.mark.parametrize("check_mode", [False, True])
 def test_a_revision_needs_neither_a_wal_nor_a_replay(check_mode):
     step = plan(selecting("h3", restore_revision="3", check_mode=check_mode), member_replay=GAP)
-    assert (step.outcome, step.all("member_replay applied"), step.all("member_keys searched")) == ("ok", [], [])
+    assert (step.outcome, step.all("member_replay"), step.all("member_keys search")) == ("ok", [], [])
     assert (step.args("member_keys")["path"], step.args("member_keys")["revision"]) == (ON_HOST, 3)
 
 
@@ -180,7 +180,7 @@ def test_the_controller_selects_the_keys_of_the_revision(tmp_path):
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(key_history.snapshot_files, "is_plain", lambda _path: True)
-        assert plan(run, **{"member_keys planned": answer}).outcome == "ok"
+        assert plan(run, **{"member_keys plan": answer}).outcome == "ok"
     assert set(sent) == {b"/sample/deleted"}
 
 
@@ -201,7 +201,7 @@ def test_the_collectors_of_the_history_and_of_the_wal_count(in_history, in_wal, 
         {**EMPTY_HISTORY, "collectors": in_history},
         member_replay={"found": {"collectors": in_wal}},
     )
-    assert ((step.outcome, len(step.warnings)), step.args("member_keys searched")["revision"]) == (expected, 3)
+    assert ((step.outcome, len(step.warnings)), step.args("member_keys search")["revision"]) == (expected, 3)
 
 
 def test_check_mode_lists_the_deletions_and_writes_in_the_history():

@@ -64,10 +64,10 @@ class Week:
         with_logs(run, cluster_id=cluster_id)
         with_state(run, "h1", "database", 20, 60, cluster_id)
         answers = {
-            "member_replay searched": list(searches),
+            "member_replay_search search": list(searches),
             "member_backups": self._serve,
-            "member_keys saved": self._save,
-            "member_keys planned": {"outcomes": outcomes(create=1)},
+            "member_keys save": self._save,
+            "member_keys plan": {"outcomes": outcomes(create=1)},
             **dict(answers),
         }
 
@@ -108,7 +108,7 @@ def temporary(tmp_path, monkeypatch):
 
 def printed(step):
     """Returns the variables of the command that a refusal has printed."""
-    assert (step.outcome, step.result["changed"], step.all("member_keys planned")) == (REFUSED, False, [])
+    assert (step.outcome, step.result["changed"], step.all("member_keys plan")) == (REFUSED, False, [])
     (command,) = commands_in(step.shown[-1])
     pairs = (word.partition("etcd_cluster_")[2].partition("=") for word in shlex.split(command))
     return {name: value for name, _sign, value in pairs if name}
@@ -146,7 +146,7 @@ def test_the_backup_of_another_cluster_is_not_read(week):
 def test_no_other_source_is_read_with_a_wal_a_named_state_or_consent(week, options):
     week.back_up("c")
     step = week.plan(**options)
-    assert (step.outcome, step.all("member_backups"), step.all("member_keys saved")) == ("ok", [], [])
+    assert (step.outcome, step.all("member_backups"), step.all("member_keys save")) == ("ok", [], [])
 
 
 @pytest.mark.parametrize("is_named_on_host", [False, True])
@@ -160,7 +160,7 @@ def test_a_backup_on_a_host_is_read_and_its_copy_is_deleted(week, temporary, is_
 
 def test_a_host_that_fails_to_send_its_backup_is_named(week):
     week.move_to_host(week.back_up("b"))
-    step = week.plan(answers={"member_backups fetched": error("server_error")})
+    step = week.plan(answers={"transfers stage_for_fetch": error("server_error")})
     assert (step.outcome, "on h2" in step.result["msg"]) == (REFUSED, True)
 
 
@@ -204,7 +204,7 @@ def test_increments_count_although_they_end_before_the_deletion(week, cluster_id
 @pytest.mark.parametrize(("difference", "outcome"), [("", "ok"), ("another term", REFUSED)])
 def test_increments_reach_the_present_unless_the_cluster_was_created_again(week, difference, outcome):
     week.bucket.save("c", "n1")
-    assert week.plan([{}], answers={"member_replay compared": {"difference": difference}}).outcome == outcome
+    assert week.plan([{}], answers={"member_replay_search compare": {"difference": difference}}).outcome == outcome
 
 
 def test_a_directory_that_cannot_be_listed_is_evidence(week, monkeypatch):

@@ -10,8 +10,8 @@ from tests.support.recorder import HELD, RUN_ID, Recorder
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
 from tests.unit.plugins.plugin_utils._steps.checked import RENEWAL, play
 
-RELEASE = "etcd_host_lease absent"
-DEPENDENTS = "member_service dependents_started"
+RELEASE = "host_lease release"
+DEPENDENTS = "member_service start_dependents"
 UNFINISHED = HELD._replace(change_record="/change.json", staging_dir="/staging")
 
 
@@ -25,13 +25,13 @@ def test_the_first_host_gets_the_lease_before_the_others():
 
 
 def test_a_lease_that_another_run_holds_is_not_recorded_as_held():
-    step = play("lease.take", Run().context(), leases={}, etcd_host_lease=refused("run_in_progress"))
+    step = play("lease.take", Run().context(), leases={}, host_lease=refused("run_in_progress"))
     assert (step.outcome, step.leases) == ("run_in_progress", {})
 
 
 def test_a_read_only_run_only_looks_at_the_lease():
     assert [call.check_mode for call in play("lease.take", Run("plan").context()).calls] == [True]
-    assert play("lease.warn", Run("plan").context()).labels == ["etcd_host_lease"]
+    assert play("lease.warn", Run("plan").context()).labels == ["host_lease"]
     assert play("lease.release", Run("plan").context(leased_host="h1")).calls == []
 
 
@@ -70,7 +70,7 @@ def release(held, **answers):
 @pytest.mark.parametrize(("renewal", "removes"), [({}, ["host_cleanup"]), (refused("lease_lost"), [])])
 def test_a_failed_run_cleans_up_unless_it_has_lost_its_lease(renewal, removes):
     step = release(UNFINISHED, **{RENEWAL: renewal})
-    assert (step.labels, step.leases) == (["member_change absent", RENEWAL, *removes, RELEASE], {})
+    assert (step.labels, step.leases) == (["member_change resolve", RENEWAL, *removes, RELEASE], {})
     # With this, the module leaves the change of a later run alone.
     assert step.calls[0].args["run_id"] == RUN_ID
 

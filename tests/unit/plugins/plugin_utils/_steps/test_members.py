@@ -13,7 +13,7 @@ from tests.unit.plugins.plugin_utils._steps.checked import RENEWAL, play
 from tests.unit.plugins.plugin_utils._steps.states import DATA, at_move, foreign, planned_disposal, upgrading
 
 STARTED = {"staged": {}}
-STOP, KEEP, GATE = "member_service stopped", "member_data keep_as", "etcd_gate running"
+STOP, KEEP, GATE = "member_service stop", "member_data keep", "etcd_gate running"
 UNREACHABLE = refused("peer_url_unreachable")
 
 
@@ -25,7 +25,7 @@ def starting(action, *names):
 
 def test_only_a_bootstrap_writes_the_settings_of_a_new_cluster():
     run, turn = starting("bootstrap")
-    (file,) = play("members.start", run.context(move=turn)).args("member_change started")["live_files"]
+    (file,) = play("members.start", run.context(move=turn)).args("member_change start")["live_files"]
     assert 'ETCD_INITIAL_CLUSTER="n1=url"\nETCD_INITIAL_CLUSTER_STATE="new"' in file["content"]
     assert "live_files" not in play("members.start", run.context(move={"action": "start_all"})).calls[0].args
 
@@ -40,10 +40,10 @@ def test_several_members_that_may_still_vote_are_never_restarted_together(stoppe
 
 def test_another_tools_member_starts_with_its_own_files():
     step = play("members.start", foreign("restore").context(move={"action": "start_all"}))
-    assert step.labels == ["member_service started"]
+    assert step.labels == ["member_service start"]
 
 
-@pytest.mark.parametrize(("host", "labels"), [("h1", ["member_change started"]), ("h2", [])])
+@pytest.mark.parametrize(("host", "labels"), [("h1", ["member_change start"]), ("h2", [])])
 def test_only_members_with_an_expired_ca_restart_without_a_gate(host, labels):
     run = Run()
     run.certificates["restart_together"] = ["n1"]
@@ -80,7 +80,7 @@ def test_a_restart_activates_the_change_on_the_members_host_only():
 def upgrade(source="package", staged=None, version="3.7.3", **more):
     state = at_move(upgrading(install_from=source), "upgrade", 1, change=change(staged=staged))
     return play(
-        "members.restart", state, etcd_restart={"version": version}, etcd_host_info={"version": "3.7.3"}, **more
+        "members.restart", state, etcd_restart={"version": version}, host_info={"version": "3.7.3"}, **more
     )
 
 
@@ -111,8 +111,8 @@ def test_a_raft_snapshot_is_taken_with_the_old_binary_and_awaited(indexes, outco
     run.moves(move("take_snapshot", 1))
     run.plan["snapshots"] = [{"name": "n1", "entry": 7, "snapshot_count": 1}]
     found = [{"host": {"raft_files": {"snapshot_index": index}}} for index in indexes]
-    step = play("members.restart", at_move(run, "take_snapshot", 1), etcd_host_info=found)
-    assert (step.outcome, step.labels[:2]) == (outcome, ["etcd_host_files", "etcd_restart"])
+    step = play("members.restart", at_move(run, "take_snapshot", 1), host_info=found)
+    assert (step.outcome, step.labels[:2]) == (outcome, ["host_files", "etcd_restart"])
     assert "change_record" not in step.args("etcd_restart")
     assert sum("raft_files" in call.args for call in step.calls) == reads
 
@@ -131,9 +131,9 @@ def test_a_new_member_is_added_with_the_version_of_its_own_host():
 
 def test_a_member_joins_with_the_live_member_list():
     added = {"environment": {"ETCD_INITIAL_CLUSTER": "live"}, "member": {"id": "b3"}, "cluster_id": "c1"}
-    own = play("members.join", at_move(Run(), "start", joining=added)).args("member_change started")
+    own = play("members.join", at_move(Run(), "start", joining=added)).args("member_change start")
     assert 'ETCD_INITIAL_CLUSTER="live"' in own["live_files"][0]["content"]
-    other = play("members.join", at_move(foreign("replace"), "start", joining=added)).args("member_service joined")
+    other = play("members.join", at_move(foreign("replace"), "start", joining=added)).args("member_service join")
     assert (other["member_id"], other["cluster_id"]) == ("0xb3", "0xc1")
 
 
@@ -183,7 +183,7 @@ def test_a_gate_gets_no_lost_vote_that_another_member_contradicts():
     assert "QUORUM_ETCD_LOST_VOTES" not in gate.environment
 
 
-@pytest.mark.parametrize(("entry_point", "stop"), [("main", STOP), ("remove", "member_service disabled")])
+@pytest.mark.parametrize(("entry_point", "stop"), [("main", STOP), ("remove", "member_service stop")])
 def test_a_member_is_stopped_only_after_the_gate(entry_point, stop):
     step = play("members.stop", Run(entry_point).context("h3", move={"host": "h3"}))
     assert (step.labels, step.calls[0].args["name"]) == (["etcd_gate stoppable", stop], "n3")
@@ -199,7 +199,7 @@ def test_a_wipe_stops_the_member_and_sets_its_data_aside_before_it_deletes(fate,
     run = Run()
     run.plan["disposal"] = planned_disposal(fate)
     step = play("members.wipe", at_move(run, "wipe"), host_cleanup=lambda call: {"deleted": call.args["paths"]})
-    assert step.labels == [STOP, "etcd_host_files", *keeps, "host_cleanup"]
+    assert step.labels == [STOP, "host_files", *keeps, "host_cleanup"]
     assert step.result["deleted"] == [f"{DATA}/member.new", f"{DATA}/member"]
 
 
@@ -207,14 +207,14 @@ def test_another_tools_data_is_set_aside_before_the_fence():
     run = foreign("replace")
     run.plan["disposal"] = planned_disposal(disposal.DIFFERENT)
     step = play("members.fence", run.context("h3", move={"host": "h3"}))
-    assert (step.labels, step.calls[0].args["keep_as"]) == ([KEEP, "member_service fenced"], "-kept")
+    assert (step.labels, step.calls[0].args["keep_as"]) == ([KEEP, "member_service fence"], "-kept")
 
 
 @pytest.mark.parametrize(
     ("restarted", "answer", "outcome", "labels"),
     [
-        (["n3"], {}, "ok", [GATE, "member_change committed"]),
-        (["n3"], UNREACHABLE, "ok", ["member_change rolled_back"]),
+        (["n3"], {}, "ok", [GATE, "member_change commit"]),
+        (["n3"], UNREACHABLE, "ok", ["member_change roll_back"]),
         ([], {}, "ok", []),
         ([], UNREACHABLE, "peer_url_unreachable", []),
     ],

@@ -19,7 +19,7 @@ def download(free=2048, damaged="", binaries="usr/bin/etcd", version="3.7.3", **
         return output("1\n\n1" if "--field" in call.text else damaged if "--extract" in call.text else binaries)
 
     state, df = upgrading().context(), output(f"Avail\n{free}")
-    return play("install.stage_version", state, find=find, df=df, etcd_host_info={"version": version}, **answers)
+    return play("install.stage_version", state, find=find, df=df, host_info={"version": version}, **answers)
 
 
 def install(manager="apt", **options):
@@ -32,8 +32,8 @@ def test_packages_are_downloaded_and_tested_but_not_installed():
     step = download()
     assert "--download-only" in step.args("apt-get")["argv"]
     assert [call.check_mode for call in step.all("apt present")] == [True]
-    assert step.args("etcd_host_info")["program"] == f"{STAGING}/unpacked/usr/bin/etcd"
-    assert [one["path"] for one in step.args("member_change staged")["renames"]] == ["/usr/bin/etcd"]
+    assert step.args("host_info")["program"] == f"{STAGING}/unpacked/usr/bin/etcd"
+    assert [one["path"] for one in step.args("member_change stage")["renames"]] == ["/usr/bin/etcd"]
 
 
 @pytest.mark.parametrize(
@@ -52,7 +52,7 @@ def test_packages_that_cannot_be_used_are_deleted(fault, outcome, unpacks):
 
 @pytest.mark.parametrize("answers", [{"binaries": ""}, {"setup": {"ansible_facts": {"ansible_pkg_mgr": "dnf"}}}])
 def test_without_downloaded_packages_no_binary_is_staged(answers):
-    assert download(**answers).args("member_change staged")["renames"] == []
+    assert download(**answers).args("member_change stage")["renames"] == []
 
 
 @pytest.mark.parametrize(("manager", "module"), [("apt", "apt"), ("dnf", "package")])
@@ -81,5 +81,5 @@ def test_another_instance_keeps_the_unit_of_the_package_as_it_was():
 @pytest.mark.parametrize(("version", "outcome"), [("3.7.3", "ok"), ("3.6.16", "verification_failed")])
 def test_a_member_is_not_restarted_into_a_package_with_another_version(version, outcome):
     state = at_move(upgrading(), "upgrade", 1, change=change())
-    step = play("members.restart", state, etcd_restart=TARGET, etcd_host_info={"version": version})
+    step = play("members.restart", state, etcd_restart=TARGET, host_info={"version": version})
     assert (step.outcome, "etcd_restart" in step.labels) == (outcome, outcome == "ok")

@@ -14,7 +14,7 @@ from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import restoring, upgrading, with_password
 
-PLAN = "etcd_cluster_plan"
+PLAN = "cluster_plan"
 ON_HOSTS = {
     "certificates": "host",
     **{
@@ -48,14 +48,14 @@ def test_members_that_are_cut_off_are_not_planned_for():
 
 
 def test_a_plan_that_exceeds_the_playbook_is_refused_without_a_change():
-    step = play("plan.cluster", Run("restart").context(), etcd_cluster_plan=planning(move("remove", 3)))
+    step = play("plan.cluster", Run("restart").context(), cluster_plan=planning(move("remove", 3)))
     assert (step.outcome, step.result["changed"]) == ("inventory_differs", False)
 
 
 def test_the_plan_says_what_happens_to_the_data_that_it_discards():
     wipe = planning(move("wipe", 3))
     result = play(
-        "plan.cluster", Run().context(), etcd_cluster_plan=wipe, member_data={"data": {"cluster_id": "c0"}}
+        "plan.cluster", Run().context(), cluster_plan=wipe, member_data={"data": {"cluster_id": "c0"}}
     ).result
     assert (result["disposal"]["fates"], "h3" in result["diff"]["prepared"]) == ({"h3": disposal.SET_ASIDE}, True)
 
@@ -66,12 +66,12 @@ def test_the_plan_says_what_happens_to_the_data_that_it_discards():
 )
 def test_a_restore_that_loses_v2_keys_needs_consent(accept, outcome, warnings):
     state = restoring(accept=accept).context()
-    step = play("plan.cluster", state, etcd_cluster_plan=RESTORE, member_data={"data": {"v2_keys": ["/flannel"]}})
+    step = play("plan.cluster", state, cluster_plan=RESTORE, member_data={"data": {"v2_keys": ["/flannel"]}})
     assert (step.outcome, len(step.warnings), step.result["changed"]) == (outcome, warnings, outcome == "ok")
 
 
 def test_a_restore_of_a_snapshot_with_an_unknown_password_is_refused():
-    step = play("plan.cluster", restoring(root_login="neither").context(), etcd_cluster_plan=RESTORE)
+    step = play("plan.cluster", restoring(root_login="neither").context(), cluster_plan=RESTORE)
     assert (step.outcome, step.result["changed"]) == ("root_password_unknown", False)
 
 
@@ -102,11 +102,11 @@ def test_authentication_is_tried_before_any_change(answer, limit, outcome):
     assert play("plan.check", run.limit(*limit).context(), etcd_authentication=answer).outcome == outcome
 
 
-@pytest.mark.parametrize(("connected", "handshakes"), [(["n2"], ["etcd_served_certificate"]), ([], [])])
+@pytest.mark.parametrize(("connected", "handshakes"), [(["n2"], ["served_certificate"]), ([], [])])
 def test_certificates_of_the_hosts_are_checked_before_the_plan_is(connected, handshakes):
     run = Run(**ON_HOSTS)
     result = play(
-        "plan.cluster", run.context(), etcd_cluster_plan=planning(move("restart", 1), connected=connected)
+        "plan.cluster", run.context(), cluster_plan=planning(move("restart", 1), connected=connected)
     ).result
     assert (result["is_checked"], result["needs_review"]) == (False, True)
     assert play("plan.check_host_certificates", run.context(plan=result)).labels == [
@@ -157,7 +157,7 @@ def test_a_downgrade_is_finished_only_when_no_move_remains(entry_point, has_move
     run = upgrading(entry_point)
     run.plan.update(has_moves=has_moves, text="")
     step = Recorder(run.context()._variables, {PLAN: left}, ignore_errors=True).run("plan.verify_version")
-    assert (play("plan.verify_version", run.context(), etcd_cluster_plan=left).outcome, step.labels) == (
+    assert (play("plan.verify_version", run.context(), cluster_plan=left).outcome, step.labels) == (
         outcome,
         labels,
     )

@@ -207,7 +207,7 @@ def test_a_backup_before_a_change_is_refused_with_the_plan(backs_up, outcome):
         (restoring(backup_before_change=backs_up), RESTORE),
     ]
     for run, plan in plans:
-        step = play("plan.cluster", marked(run).context(), etcd_cluster_plan=plan)
+        step = play("plan.cluster", marked(run).context(), cluster_plan=plan)
         assert (step.outcome, step.result["changed"]) == (outcome, not backs_up)
     state = marked(stopped(backup_before_change=backs_up)).context(status=default_result("etcd_cluster_info", {}))
     assert play("uninstall.check", state).outcome == outcome
@@ -228,7 +228,7 @@ def test_a_ca_rotation_is_refused_before_it_repairs_certificates(monkeypatch, ro
 @pytest.mark.parametrize(("action", "outcome"), [("recover", REFUSED), ("none", "ok")])
 def test_a_recovery_is_refused_before_its_trial_snapshot(action, outcome):
     state = marked(recovering(backup_before_change=False)).context()
-    assert play("recover.plan_recovery", state, etcd_recovery_plan={"action": action}).outcome == outcome
+    assert play("recover.plan_recovery", state, recovery_plan={"action": action}).outcome == outcome
 
 
 @pytest.mark.parametrize(
@@ -254,7 +254,7 @@ def test_a_backup_records_whether_the_cluster_encrypts(run, written):
 
 def test_a_marker_that_cannot_be_written_does_not_stop_a_backup():
     state = Run("backup", backup_recipients=KEYS).context()
-    step = play("protections.record_encryption", state, etcd_host_files=error("disk_full"))
+    step = play("protections.record_encryption", state, host_files=error("disk_full"))
     assert (step.outcome, len(step.warnings)) == ("ok", 1)
 
 
@@ -264,7 +264,7 @@ def test_removing_the_timers_ends_encryption_only_on_request(is_requested, conte
     checked = play("hosts.check", run.context()).result
     run.plan.update(has_moves=False, needs_completion=True)
     step = play("change.finish", run.context(checked=checked))
-    assert step.args("etcd_host_files")["files"] == [{"path": marker_path(run.context()), "content": content}]
+    assert step.args("host_files")["files"] == [{"path": marker_path(run.context()), "content": content}]
 
 
 @pytest.mark.parametrize("wipes", [False, True])
@@ -294,7 +294,7 @@ def test_a_plan_shows_what_the_backup_timer_loses_with_or_without_moves(variable
     assert [name for name, _hosts in removed(idle)] == names
     for protection in idle.result["removed_protections"]:
         assert protection["description"] in "".join(idle.shown)
-    moving = play("plan.cluster", state, etcd_cluster_plan=planning(move("restart", 1)))
+    moving = play("plan.cluster", state, cluster_plan=planning(move("restart", 1)))
     assert moving.result["diff"]["prepared"] == "moves" + "".join(idle.shown)
 
 

@@ -13,7 +13,7 @@ from tests.unit.plugins.plugin_utils._steps.checked import RENEWAL, play
 
 TURN = {"host": "h1"}
 GATE = "etcd_gate stoppable"
-INSPECTION = "etcd_host_info"
+INSPECTION = "host_info"
 
 
 @pytest.mark.parametrize(("tasks", "labels"), [("patch.yml", [INSPECTION, GATE]), ("", [])])
@@ -31,15 +31,15 @@ def test_a_reboot_waits_for_the_gate_and_ends_with_a_lease_and_a_running_member(
 @pytest.mark.parametrize(("accept", "outcome"), [([], "disk_error"), (["disk_error"], "ok")])
 def test_a_disk_that_has_failed_since_the_plan_stops_the_reboot(name, accept, outcome):
     state = Run("reboot", before_reboot_tasks="patch.yml", accept=accept).context(move=TURN)
-    assert play(name, state, etcd_host_info={"disks": [BROKEN]}).outcome == outcome
+    assert play(name, state, host_info={"disks": [BROKEN]}).outcome == outcome
 
 
 def test_a_disabled_member_is_started_before_its_dependents():
     run = Run("reboot")
     run.observed()["service"].update(enabled=False, dependents=["app.service"])
-    assert play("reboot.before", run.context(move=TURN)).labels[1:] == [GATE, "member_service dependents_recorded"]
+    assert play("reboot.before", run.context(move=TURN)).labels[1:] == [GATE, "member_service record_dependents"]
     after = play("reboot.after", run.context(move=TURN)).labels
-    assert after[1:] == ["member_service started", "etcd_gate running", "member_service dependents_started"]
+    assert after[1:] == ["member_service start", "etcd_gate running", "member_service start_dependents"]
 
 
 @pytest.mark.parametrize(("rc", "outcome"), [(0, "ok"), (124, "restart_failed")])

@@ -40,7 +40,7 @@ def interrupted(action):
 def test_a_recovery_is_marked_even_if_the_controller_cannot_record_the_revision(snapshot):
     state = recovering(backup_dir=f"{snapshot}/below").context(staged_data=STAGED)
     step = play("restore.record_revision", state)
-    assert (step.args("etcd_host_files")["files"][-1]["path"], len(step.warnings)) == (recovery_marker(state), 1)
+    assert (step.args("host_files")["files"][-1]["path"], len(step.warnings)) == (recovery_marker(state), 1)
     assert play("recover.end_recovery", state).args("host_cleanup")["paths"] == [recovery_marker(state)]
 
 
@@ -61,7 +61,7 @@ def test_every_page_of_a_survivor_is_read_again_after_its_stop():
 )
 def test_a_recovery_assesses_the_data_first_and_ends_if_quorum_returns(after_stop, action, outcome, reads):
     answer = {"action": action, "changed": action != "none"}
-    step = play("recover.plan_recovery", recovering().context(), {"after_stop": after_stop}, etcd_recovery_plan=answer)
+    step = play("recover.plan_recovery", recovering().context(), {"after_stop": after_stop}, recovery_plan=answer)
     assert (step.outcome, len(step.all("member_data"))) == (outcome, reads)
     assert (step.calls[0].args["survivor"], step.calls[0].args["database_only"]) == ("n2", False)
 
@@ -71,13 +71,13 @@ def test_check_mode_shows_that_authentication_is_enabled(is_enabled):
     run = with_password(recovering(check_mode=True))
     run.of["h2"]["data_dir"]["directory"]["auth_enabled"] = is_enabled
     answer = {"action": "recover", "survivor": "n2", "changed": True}
-    text = play("recover.plan_recovery", run.context(), etcd_recovery_plan=answer).result["text"]
+    text = play("recover.plan_recovery", run.context(), recovery_plan=answer).result["text"]
     assert ("etcd_cluster_root_password" in text) is not is_enabled
 
 
 def test_the_plan_names_the_rest_of_an_interrupted_recovery():
     answer = {"action": "start", "changed": True, "text": "", "diff": {"prepared": ""}}
-    result = play("recover.plan_recovery", interrupted("start").context(), etcd_recovery_plan=answer).result
+    result = play("recover.plan_recovery", interrupted("start").context(), recovery_plan=answer).result
     assert result["diff"]["prepared"] == result["text"] != ""
 
 

@@ -11,7 +11,7 @@ from tests.unit.plugins.module_utils._core.role.runs import SCRIPT, Run, member
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import planned_disposal
 
-DISABLE = "member_service disabled"
+DISABLE = "member_service stop"
 
 
 def removing(name="n3", healthy=True, **options):
@@ -60,7 +60,7 @@ def test_a_host_whose_member_remains_under_another_name_is_not_stopped():
     ("host", "wipes", "labels"),
     [
         ("h3", False, [DISABLE]),
-        ("h3", True, [DISABLE, "etcd_host_files", "member_data keep_as", "host_cleanup"]),
+        ("h3", True, [DISABLE, "host_files", "member_data keep", "host_cleanup"]),
         ("h1", True, []),
     ],
 )
@@ -73,7 +73,7 @@ def test_the_remaining_hosts_get_the_remaining_endpoints():
     run = removing()
     run.observed()["files"][SCRIPT] = "checksum"
     run.shared["removal"] = {"members": [member(1), member(2)]}
-    (file,) = play("removal.update_script", run.context()).args("etcd_host_files")["files"]
+    (file,) = play("removal.update_script", run.context()).args("host_files")["files"]
     assert (file["path"], "10.0.0.3" in file["content"]) == (SCRIPT, False)
     assert play("removal.update_script", run.context("h3")).outcome == "idle"
 

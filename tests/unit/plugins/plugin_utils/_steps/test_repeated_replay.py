@@ -118,7 +118,7 @@ def test_a_result_that_has_taken_the_place_of_its_backup_is_not_replayed():
 @pytest.mark.parametrize("origin", [None, {**ORIGIN, "until": "9"}, {**ORIGIN, "sha256": "other"}])
 def test_another_backup_or_target_is_replayed(origin):
     step = apply(restored(origin=origin))
-    assert (step.outcome, step.labels) == ("ok", ["member_replay applied"])
+    assert (step.outcome, step.labels) == ("ok", ["member_replay"])
 
 
 @pytest.mark.parametrize("evidence", ["records", "saved"])
@@ -127,7 +127,7 @@ def test_a_new_label_is_replayed(evidence):
     for host in HOSTS:
         run.of[host]["options"]["restore_again"] = "new"
     step = apply(run)
-    assert (step.outcome, step.labels) == ("ok", ["member_replay applied"])
+    assert (step.outcome, step.labels) == ("ok", ["member_replay"])
 
 
 @pytest.mark.parametrize(
@@ -195,8 +195,8 @@ def test_the_result_is_saved_on_one_host_and_recorded_on_each():
     assert saving == {"state": "stored", **source, "directory": "/saved", "record": {**record, "replay": ORIGIN}}
 
     recording = play("restore.record_revision", run.context("h3", staged_data={**STAGED, "cluster_id": "c2"}))
-    file = recording.args("etcd_host_files")["files"][1]
+    file = recording.args("host_files")["files"][1]
     assert file["path"] == "/var/lib/quorum-etcd/etcd.restores/c2.json"
-    assert {"path": str(Path(file["path"]).parent)} in recording.args("etcd_host_files")["directories"]
+    assert {"path": str(Path(file["path"]).parent)} in recording.args("host_files")["directories"]
     expected = {"format_version": 1, "cluster_id": "c2", "sha256": snapshot["sha256"], "replay": ORIGIN}
     assert json.loads(file["content"]) == {**expected, "last_index": 9}

@@ -62,7 +62,7 @@ def test_earlier_wals_are_read_only_for_a_replay_or_an_interrupted_restore(until
 def test_the_replay_describes_its_result_and_hides_the_hash_of_the_root_password():
     step = apply(replaying())
     (call,) = step.calls
-    assert (call.label, call.is_secret, step.result["key_count"] > 0) == ("member_replay applied", True, True)
+    assert (call.label, call.is_secret, step.result["key_count"] > 0) == ("member_replay", True, True)
     assert "root_hash" not in str(step.result)
 
 
@@ -149,7 +149,7 @@ def test_a_damaged_result_is_replayed_on_another_host_or_refused():
 )
 def test_a_search_refuses_what_a_replay_would(answer, outcome):
     step = apply(replaying(check_mode=True), **dict.fromkeys(HOSTS, answer))
-    assert (step.outcome, step.labels) == (outcome, ["member_replay searched"] * 3)
+    assert (step.outcome, step.labels) == (outcome, ["member_replay_search search"] * 3)
 
 
 @pytest.mark.parametrize(
@@ -170,7 +170,7 @@ def test_the_host_of_the_backup_comes_first_unless_its_wal_lacks_entries(until, 
 
 def test_the_backup_of_a_host_is_fetched_once_for_the_other_wals():
     step = apply(replaying(holder="h2"), h2=GAP, h1=GAP)
-    fetched = step.args("member_backups fetched")["dest"]
+    fetched = step.args("transfers stage_for_fetch")["dest"]
     sources = [(call.host, call.args.get("path"), call.args.get("src")) for call in step.all("member_replay")]
     assert (step.outcome, sources) == ("ok", [("h2", ON_HOST, None), ("h1", None, fetched), ("h3", None, fetched)])
 

@@ -20,7 +20,7 @@ LARGE = {"members": [{**one, "db_size_in_use": 2**30} for one in STATUS["members
 @pytest.mark.parametrize("name", ["query", "compare", "try_handshakes"])
 def test_an_error_is_left_to_a_later_task(name):
     state, failure = Run("check", check_hashes=None).context(status=STATUS), error("tls_error")
-    step = play(f"reports.{name}", state, etcd_cluster_info=failure, etcd_served_certificate=failure)
+    step = play(f"reports.{name}", state, etcd_cluster_info=failure, served_certificate=failure)
     assert (step.outcome, step.result["error"]["code"]) == ("ok", "tls_error")
 
 

@@ -16,7 +16,7 @@ from tests.unit.plugins.plugin_utils._steps.states import DATA, foreign, restori
 STAGED = {**default_result("etcd_snapshot_restore", {"state": "staged"}), "was_in_place": False}
 COPY = f"{DATA}/restore.snapshot"
 ROOM, NO_ROOM = output("Avail\n999999999"), output("Avail\n0")
-STAGE, STOP, ACTIVATE = "etcd_snapshot_restore staged", "member_service stopped", "member_service restored"
+STAGE, STOP, ACTIVATE = "etcd_snapshot_restore staged", "member_service stop", "member_service activate_restored"
 
 
 @pytest.mark.parametrize(("image", "labels"), [("etcd:3.6", ["member_image_binary"]), ("", [])])
@@ -27,7 +27,7 @@ def test_a_rehearsal_gets_the_binary_of_a_static_pod(image, labels):
 def test_the_new_data_is_staged_and_rehearsed():
     step = play("restore.stage", restoring().context(), df=ROOM)
     copy, staging = step.calls[2:]
-    assert (copy.module, copy.is_secret, copy.args["mode"], copy.args["dest"]) == ("host_copy", True, "0600", COPY)
+    assert (copy.module, copy.is_secret, copy.args["mode"], copy.args["dest"]) == ("transfers place", True, "0600", COPY)
     assert (staging.label, staging.args["rehearse_with"]) == ("etcd_snapshot_restore staged", "/usr/bin/etcd")
     assert staging.args["min_revision"] > 10**9
 
@@ -43,8 +43,8 @@ def test_one_host_takes_the_backup():
 
 def test_the_other_hosts_get_the_snapshot_during_the_backup():
     step = back_up_or_copy("h2")
-    assert (step.labels[-1], step.args("host_copy")["compare"], step.result["backup_taker"]) == (
-        "host_copy",
+    assert (step.labels[-1], step.args("transfers place")["compare"], step.result["backup_taker"]) == (
+        "transfers place",
         False,
         "h1",
     )
@@ -85,7 +85,7 @@ def test_no_snapshot_is_copied_unless_it_is_restored(check_mode, planned):
 def test_a_snapshot_is_copied_again_only_if_it_is_gone(stat, copy_count):
     leases = {"h1": HELD._replace(unused_snapshot=COPY)}
     step = play("restore.stage", restoring().context(), leases=leases, df=ROOM, stat={"stat": stat})
-    assert (len(step.all("host_copy")), step.labels[-1], step.leases["h1"].unused_snapshot) == (copy_count, STAGE, "")
+    assert (len(step.all("transfers place")), step.labels[-1], step.leases["h1"].unused_snapshot) == (copy_count, STAGE, "")
 
 
 def test_an_unused_snapshot_is_deleted_when_the_run_fails():
@@ -94,12 +94,12 @@ def test_an_unused_snapshot_is_deleted_when_the_run_fails():
     assert [(call.host, call.args["paths"]) for call in step.all("host_cleanup")] == [("h2", [COPY])]
 
 
-@pytest.mark.parametrize(("host", "last"), [("h1", STAGE), ("h2", "member_backups stored")])
+@pytest.mark.parametrize(("host", "last"), [("h1", STAGE), ("h2", "member_backups store_replay")])
 def test_the_host_that_has_replayed_saves_the_staged_result(host, last):
     run, origin = restoring(backup_host_dir="/saved"), {"sha256": "ab", "until": "end"}
     run.shared["snapshot"].update(file="/temporary", replay={"host": "h2", "origin": origin, "last_index": 9})
     step = play("restore.stage", run.context(host), df=ROOM)
-    assert (step.args("host_copy")["src"], step.labels[-1]) == ("/temporary", last)
+    assert (step.args("transfers place")["src"], step.labels[-1]) == ("/temporary", last)
     assert [(one.args["path"], one.args["record"]["replay"]) for one in step.all("member_backups")] in (
         [],
         [(COPY, origin)],
@@ -108,13 +108,13 @@ def test_the_host_that_has_replayed_saves_the_staged_result(host, last):
 
 def test_the_copy_of_an_interrupted_run_is_compared():
     step = play("restore.stage", restoring().context(), df=ROOM, stat={"stat": {"exists": True, "size": 1}})
-    assert step.args("host_copy")["compare"] is True
+    assert step.args("transfers place")["compare"] is True
 
 
 @pytest.mark.parametrize("name", ["restore.stage", "restore.back_up_or_copy"])
 def test_no_snapshot_is_copied_to_a_disk_that_it_would_fill(name):
     step = play(name, restoring().context("h2"), df=NO_ROOM)
-    assert (step.outcome, step.all("host_copy")) == ("too_little_room", [])
+    assert (step.outcome, step.all("transfers place")) == ("too_little_room", [])
 
 
 @pytest.mark.parametrize(
@@ -123,7 +123,7 @@ def test_no_snapshot_is_copied_to_a_disk_that_it_would_fill(name):
 def test_the_first_host_of_a_real_run_records_the_revision_on_the_controller(tmp_path, host, check_mode, texts):
     run = restoring(backup_dir=str(tmp_path / "new"), check_mode=check_mode)
     step = play("restore.record_revision", run.context(host, staged_data={**STAGED, "revision": 77}))
-    assert step.args("etcd_host_files")["files"][0]["content"] == "77\n"
+    assert step.args("host_files")["files"][0]["content"] == "77\n"
     assert [path.read_text() for path in tmp_path.glob("new/.restored*")] == texts
 
 
@@ -136,7 +136,7 @@ def test_a_client_is_asked_to_reload():
 def test_api_servers_are_stopped_and_started_with_another_tools_cluster():
     state = foreign("restore", api_servers=["/manifests/api.yaml"]).context()
     assert play("restore.stop_api_servers", state).args(STOP)["manifest"] == "/manifests/api.yaml"
-    assert play("restore.finish_foreign", state).labels == ["member_service started", "host_cleanup"]
+    assert play("restore.finish_foreign", state).labels == ["member_service start", "host_cleanup"]
 
 
 @pytest.mark.parametrize(("was_in_place", "kills"), [(False, [(STOP, True)]), (True, [])])

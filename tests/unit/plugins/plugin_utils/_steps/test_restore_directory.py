@@ -107,7 +107,7 @@ def test_selected_backup_and_increments_are_replayed_without_another_search(buck
     damage(bucket.backups("n1")[-1])
     step = continue_with("replay.apply", bucket.root, restore_until="end")
 
-    args = step.args("member_replay applied")
+    args = step.args("member_replay")
     assert (args["last_index"], args["uses_wal"], args["src"]) == (8, False, str(bucket.backups("n3")[-1]))
     assert step.result["snapshot"]["path"] in step.result["notes"]
     assert len(verify(bucket.root, restore_until="end")[1].warnings) == 1
@@ -168,7 +168,7 @@ def test_a_named_backup_is_continued_with_the_increments_of_all_hosts(bucket, ho
     bucket.increments("n2")[1].unlink()
     step = continue_with("replay.apply", bucket.backups(host)[-1], restore_until="end")
 
-    assert step.args("member_replay applied")["last_index"] == 8
+    assert step.args("member_replay")["last_index"] == 8
 
 
 @pytest.mark.parametrize("has_copy", [False, True])
@@ -196,7 +196,7 @@ def test_backup_that_nothing_has_followed_is_the_end_unless_a_host_has_data(stat
 
     assert step.outcome == outcome
     if outcome == "ok":
-        args = step.args("member_replay applied")
+        args = step.args("member_replay")
         assert (args["last_index"], args["uses_wal"]) == (8, False)
         assert run.shared["snapshot"]["time"] in step.result["notes"]
 

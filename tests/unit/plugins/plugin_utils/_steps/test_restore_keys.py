@@ -59,8 +59,8 @@ def write(planned, answer=None, manager="", **options):
 )
 def test_the_wal_is_compared_with_the_backup_before_the_keys_are_planned(check_mode, until, states):
     step = plan(selecting("h3", check_mode=check_mode, restore_until=until))
-    history = ["member_keys searched"] if check_mode and not until else []
-    assert step.labels == [*(f"member_replay {state}" for state in states), *history, "member_keys planned"]
+    history = ["member_keys search"] if check_mode and not until else []
+    assert step.labels == [*(f"member_replay {state}" for state in states), *history, "member_keys plan"]
     assert (step.result["file"], any(step.shown)) == (FILE, "searched" in states)
     assert ("entry 14" in step.result["text"]) == bool(until)
 
@@ -131,7 +131,7 @@ def test_a_real_run_shows_why_no_wal_was_compared():
 def test_the_module_decides_about_the_backup_of_another_cluster():
     state = selecting(logs={"cluster_id": "c2"}).context()
     step = play("restore_keys.plan", state, member_keys=refused("other_cluster_backup"))
-    assert (step.outcome, step.labels) == ("other_cluster_backup", ["member_keys planned"])
+    assert (step.outcome, step.labels) == ("other_cluster_backup", ["member_keys plan"])
 
 
 def test_a_wal_that_a_restore_has_set_aside_needs_no_label():
@@ -196,7 +196,7 @@ def test_the_binary_of_a_static_pod_is_copied_only_to_rehearse_the_backup(rehear
 def test_the_keys_are_written_by_the_host_that_has_the_plan(outcome):
     written = outcomes(**{outcome: 1}, changed_since_plan=1)
     step = write(outcomes(**{outcome: 2}), {"outcomes": written})
-    assert [(call.host, call.check_mode) for call in step.all("member_keys written")] == [("h3", False)]
+    assert [(call.host, call.check_mode) for call in step.all("member_keys write")] == [("h3", False)]
     assert (step.outcome, step.result["changed"], step.result["outcomes"]) == ("ok", True, written)
 
 
@@ -207,7 +207,7 @@ def test_check_mode_writes_nothing():
 
 def test_a_plan_without_writes_is_verified_and_is_no_change():
     step = write(outcomes(same=1, different=1, lease_gone=1), {"changed": False})
-    assert (step.outcome, step.labels, step.result["changed"]) == ("ok", ["member_keys written"], False)
+    assert (step.outcome, step.labels, step.result["changed"]) == ("ok", ["member_keys write"], False)
 
 
 @pytest.mark.parametrize("written", [outcomes(create=2, gone=2), outcomes(lease_gone=2), {}])
@@ -253,7 +253,7 @@ def listing(answer=None, **options):
 def test_without_a_selection_the_deletions_are_only_listed(until, warnings):
     step = listing(restore_until=until, forget="etcd")
     assert (step.outcome, step.result["changed"]) == ("ok", False)
-    assert step.labels == ["member_replay searched", "member_keys searched"]
+    assert step.labels == ["member_replay_search search", "member_keys search"]
     assert (len(commands_in(step.shown[0])), len(step.warnings)) == (1, warnings)
 
 
@@ -281,10 +281,10 @@ def test_owned_objects_need_another_collector_than_that_of_their_deletion(holder
         selecting("h3", restore_until="14", accept=accept).context(),
         member_keys={"outcomes": outcomes(create=1), "owned": [owned]},
         member_backups=serving(),
-        **{"member_replay searched": {"found": {"collectors": collectors or []}}},
+        **{"member_replay_search search": {"found": {"collectors": collectors or []}}},
     )
     assert (step.outcome, len(step.warnings)) == expected
-    assert ("member_replay searched" in step.labels) == (collectors is not None)
+    assert ("member_replay_search search" in step.labels) == (collectors is not None)
 
 
 LOST = {"keys": {"count": 1, "names": ["/sample/a"]}, "may_have_more": False, "until": 14, "left": NO_KEYS}
@@ -296,7 +296,7 @@ def plan_with_lost_puts(lost=LOST, **options):
         selecting("h3", **options).context(),
         member_keys={"outcomes": outcomes(create=1)},
         member_backups=serving(),
-        **{"member_replay searched": {"found": {"lost_puts": lost}}},
+        **{"member_replay_search search": {"found": {"lost_puts": lost}}},
     )
 
 
@@ -305,7 +305,7 @@ def test_later_puts_are_refused_with_the_command_that_keeps_them(check_mode):
     step = plan_with_lost_puts(check_mode=check_mode, accept=["keys_differ"])
     (command,) = commands_in(step.shown[-1])
     assert (step.outcome, step.result["changed"]) == ("later_writes_exist", False)
-    assert {"member_keys planned", "member_replay applied"}.isdisjoint(step.labels)
+    assert {"member_keys plan", "member_replay"}.isdisjoint(step.labels)
     assert "deleted 1 key (/sample/a)" in step.result["msg"]
     assert "etcd_cluster_accept=keys_differ,later_writes_exist" in step.result["msg"]
     assert shlex.split(command)[-7::2] == [

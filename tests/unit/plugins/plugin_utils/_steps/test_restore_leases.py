@@ -31,7 +31,7 @@ LEASES = [{"ttl": 30, "key_count": 3}, {"ttl": 3600, "key_count": 40}]
 def planned(monkeypatch, run, current_at, **answers):
     monkeypatch.setattr(time, "time", lambda: NOW)
     run.shared["snapshot"].update(leases=LEASES, current_at=current_at)
-    return play("plan.cluster", run.context(), etcd_cluster_plan=RESTORE, **answers).result
+    return play("plan.cluster", run.context(), cluster_plan=RESTORE, **answers).result
 
 
 def staged_on_each_host(run):

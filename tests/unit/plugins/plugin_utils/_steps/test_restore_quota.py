@@ -26,7 +26,7 @@ def with_snapshot(size, entry_point="restore", **options):
 
 
 def plan(run):
-    return play("plan.cluster", run.context(), etcd_cluster_plan=RESTORE)
+    return play("plan.cluster", run.context(), cluster_plan=RESTORE)
 
 
 @pytest.mark.parametrize(

@@ -67,7 +67,7 @@ def test_a_file_on_the_controller_wins_and_is_compared_with_its_record(tmp_path)
 def test_the_newest_file_on_a_host_is_verified_with_its_record(times, host, warnings, is_plain):
     step = verify(ON_HOST, holding(is_plain=is_plain, **times))
     assert (step.result["host"], len(step.warnings), step.result["key_count"]) == (host, warnings, 3)
-    assert [call.host for call in step.all("member_backups fetched")] == ([] if is_plain else [host])
+    assert [call.host for call in step.all("transfers stage_for_fetch")] == ([] if is_plain else [host])
     assert step.result["on_host"] == ({"host": host, "path": ON_HOST, "is_temporary": False} if is_plain else None)
     assert (step.result["snapshot"]["path"], bool(step.result["snapshot"]["cluster_id"])) == (ON_HOST, True)
 
@@ -167,9 +167,9 @@ def test_a_run_that_will_encrypt_tries_the_recipients_first(entry_point, options
 
 
 def test_a_damaged_file_on_a_host_is_refused_and_not_fetched():
-    answers = {"member_backups": holding(h2=1), "member_backups described": refused("snapshot_damaged")}
+    answers = {"member_backups": holding(h2=1), "member_backups describe": refused("snapshot_damaged")}
     step = play("restore_source.verify", Run("restore", restore_from=ON_HOST).context(), **answers)
-    assert (step.outcome, step.all("member_backups fetched")) == ("snapshot_damaged", [])
+    assert (step.outcome, step.all("transfers stage_for_fetch")) == ("snapshot_damaged", [])
 
 
 def test_the_hash_of_the_root_password_is_neither_logged_nor_returned():
@@ -179,7 +179,7 @@ def test_the_hash_of_the_root_password_is_neither_logged_nor_returned():
         found = serving()(call)
         return {**found, "contents": {**found["contents"], "root_hash": root_hash}}
 
-    answers = {"member_backups": holding(h2=1), "member_backups described": described}
+    answers = {"member_backups": holding(h2=1), "member_backups describe": described}
     step = play("restore_source.verify", with_password(Run("restore", restore_from=ON_HOST)).context(), **answers)
     assert (step.calls[-1].args, step.calls[-1].is_secret) == ({"state": "described", "path": ON_HOST}, True)
     assert root_hash not in str(step.result)

@@ -49,4 +49,4 @@ def test_the_timers_get_a_new_password_secretly_and_only_if_it_works(entry_point
 
 def test_without_consent_the_password_is_not_even_tried():
     step = play("plan.cluster", with_password(Run()).context(), {"may_reset": True})
-    assert step.labels[0] == "etcd_cluster_plan"
+    assert step.labels[0] == "cluster_plan"

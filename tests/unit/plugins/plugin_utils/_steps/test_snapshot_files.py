@@ -74,7 +74,7 @@ class Restore:
         with contextlib.suppress(AnsibleConnectionFailure):
             self._run_steps()
         cleanup = SharingRecorder(self.run.context()._variables).run("snapshot_files.clean_up")
-        self.discarded = [(call.host, call.args["path"]) for call in cleanup.all("member_backups discarded")]
+        self.discarded = [(call.host, call.args["path"]) for call in cleanup.all("transfers discard")]
 
     def _steps(self):
         """Yields the name, the host and the registered variable of each."""
@@ -91,7 +91,7 @@ class Restore:
             yield from (("restore.stage", host, "staged_data") for host in HOSTS)
 
     def _run_steps(self):
-        modules = ("member_backups", "member_replay", "member_keys", "host_copy")
+        modules = ("member_backups", "member_replay", "member_keys", "transfers place")
         answers = {"df": ROOM, **dict.fromkeys(modules, self._answer)}
         for name, host, variable in self._steps():
             step = SharingRecorder(self.run.context(host)._variables, answers, ignore_errors=True).run(name)
@@ -222,7 +222,7 @@ def test_a_file_that_cannot_be_discarded_is_named_and_the_cleanup_continues(fail
 def test_a_file_that_cannot_be_noted_is_discarded_at_once(until, path, monkeypatch):
     monkeypatch.setattr(_plaintext, "new_directory", lambda: os.mkdir("/proc/none"))
     step = play("restore_keys.plan", selecting("h2", restore_until=until).context())
-    discarded = [(call.host, call.args["path"]) for call in step.all("member_backups discarded")]
+    discarded = [(call.host, call.args["path"]) for call in step.all("transfers discard")]
     assert (step.outcome, discarded) == ("path_unusable", [("h2", path)])
 
 

@@ -37,20 +37,20 @@ def test_data_is_deleted_only_after_a_backup():
     assert play("uninstall.check", run.context()).outcome == "no_quorum"
 
 
-@pytest.mark.parametrize(("record", "undoes"), [(None, []), ("checksum", ["member_change absent"])])
+@pytest.mark.parametrize(("record", "undoes"), [(None, []), ("checksum", ["member_change resolve"])])
 def test_the_marker_is_written_last(record, undoes):
     run = stopped()
     run.observed()["files"]["/etc/etcd/change.json"], run.observed()["history"]["record"] = record, None
     step = play("uninstall.begin", run.context())
-    assert step.labels == [*undoes, "etcd_host_files", "etcd_host_files"]
+    assert step.labels == [*undoes, "host_files", "host_files"]
     assert step.calls[-1].args["files"][0]["path"].endswith(".uninstalled")
 
 
 def test_the_timers_are_removed_before_the_member_is_disabled():
-    assert play("uninstall.stop", stopped().context()).labels == ["host_cleanup"] * 4 + ["member_service disabled"]
+    assert play("uninstall.stop", stopped().context()).labels == ["host_cleanup"] * 4 + ["member_service stop"]
 
 
-@pytest.mark.parametrize(("fate", "labels"), [(disposal.SET_ASIDE, ["member_data keep_as"]), (disposal.BACKED_UP, [])])
+@pytest.mark.parametrize(("fate", "labels"), [(disposal.SET_ASIDE, ["member_data keep"]), (disposal.BACKED_UP, [])])
 def test_data_without_a_backup_is_set_aside(fate, labels):
     assert play("uninstall.set_aside", stopped().context(disposal=planned_disposal(fate))).labels == labels
 
@@ -58,7 +58,7 @@ def test_data_without_a_backup_is_set_aside(fate, labels):
 @pytest.mark.parametrize("wipes", [False, True])
 def test_the_data_is_deleted_only_on_request_and_after_its_marker(wipes):
     step = play("uninstall.delete", stopped(wipe_stale_data=wipes, install_from="present").context())
-    assert step.labels == ["etcd_host_files", "host_cleanup"] * wipes + ["host_cleanup"]
+    assert step.labels == ["host_files", "host_cleanup"] * wipes + ["host_cleanup"]
     assert (f"{DATA}/member" in deleted(step)) == wipes
 
 

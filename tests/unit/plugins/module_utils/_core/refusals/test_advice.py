@@ -37,7 +37,7 @@ OPTIONS = set(re.findall(r"(?m)^  (\w+):$", DOCUMENTATION))
 # Code that only the role runs, on the clusters that it manages.
 ROLE_ONLY = re.compile(
     r"_core/(role|archive|options|config|discovery|service|tls)/|_operations/(archive|service|tls|clients)/|/member_\w+\.py"
-    r"|client_files|ca_files|_module/release_archive|image_binary|job_status|health/unattended"
+    r"|client_files|ca_files|_functions/release_archive|image_binary|job_status|health/unattended"
     r"|diagnosis/(certificates|manual|outage|rejoin|repairs)|backup/point_in_time|keys/(restore|kubernetes/collector)"
 )
 # Code that validates a module's options, or that the role never reaches.

@@ -7,21 +7,18 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.disks import MAX_WATCH_SECONDS, slow_disk_remedy
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import (
-    CONTEXT_VARIABLE,
-    MODULE,
-    PLAYBOOK,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import login_unavailable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth, EndpointMetrics
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.failures import failure_result
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.disks import (
     explain_login_refusal,
     with_slow_disks,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.observe import observe
+from ansible_collections.quorum.etcd.plugins.modules import etcd_cluster_info
 
+from tests.integration.modules.driver import call_function, run_main
 from tests.unit.plugins.module_utils._core.health.test_disks import reading
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, client_url
 
@@ -68,9 +65,15 @@ def test_a_disk_explains_a_failed_login_only_if_a_majority_runs(running, is_caus
     assert found.healths == healths
 
 
-@pytest.mark.parametrize(("context", "member_ids"), [(PLAYBOOK, ["2"]), (MODULE, [])])
-def test_only_the_role_gets_the_stalling_disks_as_data(monkeypatch, context, member_ids):
-    monkeypatch.setenv(CONTEXT_VARIABLE, context)
+def test_only_the_role_gets_the_stalling_disks_as_data(monkeypatch):
     healths = tuple(EndpointHealth(client_url(number)) for number in (1, 2, 3))
     found = explain_login_refusal(idle_cluster([3], [3]).pool(), Refused(login_unavailable(healths), healths))
-    assert list(failure_result(found).get("_stalling_disks", ())) == member_ids
+
+    def refuse(**_arguments):
+        raise found
+
+    assert list(call_function(refuse, context=PLAYBOOK)["_stalling_disks"]) == ["2"]
+    monkeypatch.setattr(etcd_cluster_info, "describe_cluster", refuse)
+    run = run_main("etcd_cluster_info", {})
+    assert run.refusal == found.refusal.code
+    assert "_stalling_disks" not in run.json

@@ -106,7 +106,7 @@ def arguments(step, words, host):
 
 def commands(step):
     """Returns the command lines that the step has run."""
-    return [call.text for call in step.calls if call.module == "command"]
+    return [call.text for call in step.calls if call.module == "commands"]
 
 
 def _credentials(host):
@@ -117,8 +117,8 @@ def _credentials(host):
     }
 
 
-def connection(host):
-    """Returns the arguments with which a module on the host reaches the cluster."""
+def connection_options(host):
+    """Returns the options with which a function on the host reaches the cluster."""
     return {
         **_credentials(host),
         "endpoints": ENDPOINTS,
@@ -130,22 +130,21 @@ def connection(host):
     }
 
 
+def connection(host):
+    return {"connection": connection_options(host)}
+
+
 def data_of(host):
     """Returns the arguments that locate the host's data."""
     return {"data_dir": f"/{host}/data", "wal_dir": f"/{host}/log/wal"}
 
 
-def service_of(host, state):
-    """Returns the arguments that every call of member_service for the host's unit has."""
-    return {"state": state, "service": f"kv-{host}", "data_dir": f"/{host}/data", "wait_timeout": 91}
+def service_of(host):
+    """Returns the arguments with which a function controls the host's unit."""
+    return {"service": f"kv-{host}", "data_dir": f"/{host}/data", "wait_timeout": 91}
 
 
-def change_of(host, state):
-    """Returns the arguments that every call of member_change on the host has."""
-    return {
-        "state": state,
-        "record": f"/{host}/etc/change.json",
-        "service": f"kv-{host}",
-        "run_id": RUN_ID,
-        "wait_timeout": 91,
-    }
+def change_of(host, wait_timeout=91):
+    """Returns the argument that every call of member_change on the host has."""
+    record_file = f"/{host}/etc/change.json"
+    return {"change": {"record": record_file, "service": f"kv-{host}", "run_id": RUN_ID, "wait_timeout": wait_timeout}}

@@ -29,7 +29,7 @@ def with_shared_ca(run, **fields):
 
 def test_private_cas_are_read_on_their_host():
     step = record("ca.read", cluster(ca_host="vault").context("h2", former_ca_dirs=["/former"]))
-    assert arguments(step, "etcd_ca_info", "vault") == {
+    assert arguments(step, "ca_info", "vault") == {
         "path": "/ca",
         "former_paths": ["/former"],
         "passphrase": "ca-secret",
@@ -90,7 +90,7 @@ def test_certificate_for_root_is_short_lived():
 
 def test_adopted_key_is_read_on_the_host_that_has_it():
     state = foreign("adopt").context("h2", ca_import={"name": "ca", "host": "h3", "key": "/ssl/ca-key.pem"})
-    assert arguments(record("ca.read_key", state), "slurp", "h3") == {"src": "/ssl/ca-key.pem"}
+    assert arguments(record("ca.read_key", state), "probes read_file", "h3") == {"src": "/ssl/ca-key.pem"}
 
 
 def test_adopted_cas_are_stored_with_the_access_of_the_directory():
@@ -156,7 +156,7 @@ def test_expired_certificate_is_signed_with_the_key_of_the_previous_tool():
     step = record(
         "expired.plan", run.context("h2"), expired_certificates={"signed": [{"certificate": "NEW", "problem": ""}]}
     )
-    assert arguments(step, "slurp", "h1") == {"src": "/ssl/ca-key.pem"}
+    assert arguments(step, "probes read_file", "h1") == {"src": "/ssl/ca-key.pem"}
     assert arguments(step, "expired_certificates", "localhost") == {
         "ca_key": "/ssl/ca-key.pem",
         "ca_key_content": "secret",

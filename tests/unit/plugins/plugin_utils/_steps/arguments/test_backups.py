@@ -75,7 +75,7 @@ def test_v2_keys_are_read_if_the_host_of_the_backup_has_an_old_version():
 
 def test_encryption_is_recorded_under_the_checksum_of_the_data_directory():
     step = record("protections.record_encryption", cluster("backup", **OPTIONS).context("h2"))
-    args = arguments(step, "etcd_host_files", "h2")
+    args = arguments(step, "host_files", "h2")
     assert args["directories"] == [{"path": "/var/lib/quorum-etcd"}]
     assert [file["path"] for file in args["files"]] == ["/var/lib/quorum-etcd/encryption-38dcd4c5e3e3"]
 

@@ -85,7 +85,7 @@ def test_files_that_changed_since_the_start_are_tested_before_a_restart():
 
 def test_member_with_an_expired_ca_keeps_its_live_settings():
     state = renewing(cluster(), unusable=["n2"], restart_together=["n2"]).context("h2", certificates_only=True)
-    assert arguments(record("change.stage_usable_certificates", state), "slurp", "h2") == {"src": "/h2/etc/etcd.env"}
+    assert arguments(record("change.stage_usable_certificates", state), "probes read_file", "h2") == {"src": "/h2/etc/etcd.env"}
 
 
 def test_only_the_ca_bundles_are_activated_early():
@@ -137,13 +137,13 @@ def test_commit_writes_the_script_and_the_history_and_enables_the_unit():
 def test_history_is_written_without_a_change():
     run = cluster()
     run.observed("h2")["history"]["record"] = None
-    args = arguments(record("change.commit", run.context("h2")), "etcd_host_files", "h2")
+    args = arguments(record("change.commit", run.context("h2")), "host_files", "h2")
     assert json.loads(args["files"][0].pop("content"))["cluster_id"] == "c1"
     assert args == {"directories": [{"path": "/var/lib/quorum-etcd"}], "files": [{"path": HISTORY}]}
 
 
 def test_tls_is_verified_as_a_client_and_as_a_peer():
-    assert arguments(record("change.verify_tls", cluster().context("h2")), "etcd_served_certificate", "h2") == {
+    assert arguments(record("change.verify_tls", cluster().context("h2")), "served_certificate", "h2") == {
         "certificates": [
             {**key_pair("client", "ca"), "accepted_by": OWN_URL},
             {**key_pair("peer", "peer-ca"), "accepted_by": PEERS},

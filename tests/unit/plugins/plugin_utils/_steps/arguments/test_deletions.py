@@ -34,7 +34,7 @@ def test_member_list_is_read_from_the_data_of_the_host():
 
 @pytest.mark.parametrize(("name", "marker"), [("begin", "kv-h2.uninstalled"), ("delete", "kv-h2.wiped")])
 def test_progress_is_marked_outside_the_deleted_directories(name, marker):
-    args = record(f"uninstall.{name}", uninstalling(wipe_stale_data=True)).all("etcd_host_files")[-1].args
+    args = record(f"uninstall.{name}", uninstalling(wipe_stale_data=True)).all("host_files")[-1].args
     assert args["directories"] == [{"path": STATE}]
     assert [file["path"] for file in args["files"]] == [f"{STATE}/{marker}"]
 
@@ -92,13 +92,13 @@ def clean_former_host(*unknown):
     own = instance("kv-h3", {"name": "n3", "data-dir": "/h3/data", "cert-file": "/h3/etc/pki/server.crt"}, managed=True)
     found = {"instances": [{key: own[key] for key in ("supervisor", "settings", "managed")}], "unknown": list(unknown)}
     return record(
-        "former_hosts.clean", run.context("h2"), member_discovery_info=found, member_data={"data": {"member_id": "a3"}}
+        "former_hosts.clean", run.context("h2"), host_discovery=found, member_data={"data": {"member_id": "a3"}}
     )
 
 
 def test_removed_member_loses_its_keys_and_timers_but_not_its_data():
     step = clean_former_host()
-    assert arguments(step, "member_discovery_info", "h3") == {"service": "kv-h3"}
+    assert arguments(step, "host_discovery", "h3") == {"service": "kv-h3"}
     assert arguments(step, "member_data", "h3") == data_of("h3")
     args = arguments(step, "host_cleanup", "h3")
     assert (args["units"], args["kept"]) == (["kv-h3-backup.timer", "kv-h3-backup.service", "kv-h3.service"], [])
@@ -118,5 +118,5 @@ def test_host_outside_the_group_is_read_with_the_paths_of_the_query_host():
     run.plan["members"].append(member(4))
     run.shared["status"] = run.plan
     run.variables["groups"]["all"] = [*HOSTS, "n4"]
-    step = record("former_hosts.clean", run.context("h2"), member_discovery_info={"instances": []})
+    step = record("former_hosts.clean", run.context("h2"), host_discovery={"instances": []})
     assert arguments(step, "member_data", "n4") == data_of("h1")

@@ -51,7 +51,7 @@ CONFIGURATION = {
 
 
 def inspect(name, run):
-    return arguments(record(f"hosts.{name}", run.context("h2")), "etcd_host_info", "h2")
+    return arguments(record(f"hosts.{name}", run.context("h2")), "host_info", "h2")
 
 
 def test_brief_inspection_covers_the_member_and_its_jobs():
@@ -127,7 +127,7 @@ def test_inspection_of_a_static_pod_names_its_supervisor(name, entry_point):
 def test_diagnosis_of_a_failure_inspects_each_host_with_its_own_paths():
     state = cluster(textfile_dir="/textfiles").context("h3", move={"host": "h3"})
     step = record("members.stop", state, etcd_gate=refused("no_quorum"))
-    (args,) = [call.args for call in step.all("etcd_host_info") if call.host == "h2"]
+    (args,) = [call.args for call in step.all("host_info") if call.host == "h2"]
     evidence = args.pop("evidence")
     assert (evidence["unit"], evidence["probe_urls"]) == ("kv-h2", ["https://10.0.0.1:2380", "https://10.0.0.3:2380"])
     assert "/h2/etc/backup.conf" in args.pop("files")
@@ -136,7 +136,7 @@ def test_diagnosis_of_a_failure_inspects_each_host_with_its_own_paths():
 
 def test_check_with_invalid_variables_still_compares_the_tls_settings():
     step = record("drift.compare_host", cluster("check", problems=["A variable is wrong."]).context("h2"))
-    args = arguments(step, "etcd_host_info", "h2")
+    args = arguments(step, "host_info", "h2")
     settings = args.pop("settings")
     assert settings["trusted-ca-file"] == "/h2/etc/pki/ca.crt"
     assert "data-dir" not in settings
@@ -146,7 +146,7 @@ def test_check_with_invalid_variables_still_compares_the_tls_settings():
 def test_check_reads_the_configuration_of_an_outdated_job():
     run = with_timers(foreign("check", {"backup_schedule": "daily", "config_dir": "/h2/etc"}), "h2")
     run.observed("h2")["files"] = dict.fromkeys(run.observed("h2")["files"], "other checksum")
-    assert arguments(record("drift.compare_host", run.context("h2")), "slurp", "h2") == {"src": "/h2/etc/backup.conf"}
+    assert arguments(record("drift.compare_host", run.context("h2")), "probes read_file", "h2") == {"src": "/h2/etc/backup.conf"}
 
 
 @pytest.mark.parametrize("check_mode", [False, True])

@@ -23,7 +23,7 @@ def install(manager="apt", **options):
     return record(
         "install.host",
         run.context("h2"),
-        etcd_host_info=INSTALLED,
+        host_info=INSTALLED,
         setup={"ansible_facts": {"ansible_pkg_mgr": manager}},
     )
 
@@ -38,7 +38,7 @@ def changing_version(entry_point="upgrade", **options):
 def download(run):
     found = [output("1"), output(""), output("h2/bin/etcd")]
     return record(
-        "install.stage_version", run.context("h2"), find=found, df=output("Avail\n9999"), etcd_host_info=INSTALLED
+        "install.stage_version", run.context("h2"), find=found, df=output("Avail\n9999"), host_info=INSTALLED
     )
 
 
@@ -83,7 +83,7 @@ def test_archive_of_an_upgrade_is_only_staged():
 @pytest.mark.parametrize(("holds", "expected"), [(True, ["apt-mark hold kv-server"]), (False, [])])
 def test_apt_installs_without_starting_a_unit(holds, expected):
     step = install(hold_packages=holds)
-    assert_prepares_host(step.args("etcd_host_files"))
+    assert_prepares_host(step.args("host_files"))
     assert step.args("setup") == {"gather_subset": ["!all", "!min", "pkg_mgr"]}
     assert step.args("systemd_service") == {"name": "etcd.service", "masked": True}
     assert arguments(step, "apt", "h2") == {
@@ -121,7 +121,7 @@ def test_download_allows_only_what_the_run_needs(entry_point, holds, flag):
 def test_packages_are_unpacked_and_tested_in_the_staging_directory():
     step = download(changing_version())
     assert step.args("host_cleanup") == {"paths": [STAGING]}
-    assert step.args("etcd_host_files") == {
+    assert step.args("host_files") == {
         "directories": [
             {"path": STAGING, "mode": "0700"},
             {"path": f"{STAGING}/packages"},
@@ -135,7 +135,7 @@ def test_packages_are_unpacked_and_tested_in_the_staging_directory():
         f"find {STAGING}/packages -name *.deb ! -exec dpkg-deb --extract {{}} {STAGING}/unpacked ; -print",
         f"find {STAGING}/unpacked -type f -executable ! -path {STAGING}/unpacked/etc/* -printf %P\\n",
     ]
-    assert step.args("etcd_host_info") == {
+    assert step.args("host_info") == {
         **data_of("h2"),
         "name": "n2",
         "peer_urls": ["https://10.0.0.2:2380"],
@@ -152,9 +152,9 @@ def test_failed_download_deletes_only_the_staging_directory():
 
 def test_installed_packages_are_verified_and_their_download_is_deleted():
     step = record(
-        "members.restart", at_move(changing_version(), "upgrade", 2), etcd_restart=INSTALLED, etcd_host_info=INSTALLED
+        "members.restart", at_move(changing_version(), "upgrade", 2), etcd_restart=INSTALLED, host_info=INSTALLED
     )
-    assert step.args("etcd_host_info")["program"] == "/h2/bin/etcd"
+    assert step.args("host_info")["program"] == "/h2/bin/etcd"
     assert [path for call in step.all("host_cleanup") for path in call.args["paths"]] == [
         f"{STAGING}/unpacked",
         STAGING,

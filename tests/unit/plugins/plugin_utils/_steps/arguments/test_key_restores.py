@@ -44,7 +44,7 @@ def test_history_is_saved_with_the_credentials_of_the_query_host(tmp_path):
 
 def test_history_is_searched_for_the_selection_on_the_host_of_the_backup():
     step = plan(cluster("restore_keys", check_mode=True, **SELECTION), "h3")
-    assert arguments(step, "member_keys searched", "h3") == {
+    assert arguments(step, "member_keys search", "h3") == {
         "state": "searched",
         "path": ON_HOST,
         "patterns": PATTERNS,
@@ -54,7 +54,7 @@ def test_history_is_searched_for_the_selection_on_the_host_of_the_backup():
 @pytest.mark.parametrize(("holder", "host", "source"), [("", "h1", {"src": ANY}), ("h3", "h3", {"path": ON_HOST})])
 def test_search_gets_the_selection_and_the_end_of_the_wal(holder, host, source):
     step = plan(cluster("restore_keys", check_mode=True, restore_until="14", **SELECTION), holder)
-    assert arguments(step, "member_replay searched", host) == {
+    assert arguments(step, "member_replay_search search", host) == {
         **data_of(host),
         **source,
         "state": "searched",

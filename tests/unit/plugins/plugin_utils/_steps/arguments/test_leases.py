@@ -14,19 +14,19 @@ RENEWAL = {"name": "kv-h3", "state": "renewed", "ttl": 333}
 
 def test_lease_is_taken_for_the_unit_of_the_first_host():
     step = record("lease.take", cluster(wait_for_run=44).context("h2"), leases={})
-    assert arguments(step, "etcd_host_lease", "h1") == {"name": "kv-h1", "ttl": 333, "wait_timeout": 44}
+    assert arguments(step, "host_lease", "h1") == {"name": "kv-h1", "ttl": 333, "wait_timeout": 44}
     held = step.leases["h1"]
     assert (held.service, held.ttl, held.wait_timeout, held.has_unit) == ("kv-h1", 333, 91, True)
 
 
 def test_reading_run_inspects_the_lease_of_the_first_host():
     step = record("lease.warn", cluster("status").context("h2"), leases={})
-    assert arguments(step, "etcd_host_lease", "h1") == {"name": "kv-h1"}
+    assert arguments(step, "host_lease", "h1") == {"name": "kv-h1"}
 
 
 def test_renewal_keeps_the_ttl():
     step = record("lease.keep", cluster().context("h2"), leases={"h3": LEASE._replace(renewed_at=None)})
-    assert arguments(step, "etcd_host_lease", "h3") == RENEWAL
+    assert arguments(step, "host_lease", "h3") == RENEWAL
 
 
 @pytest.mark.parametrize(("wait_timeout", "rollback_timeout"), [(91, 30), (12, 12)])
@@ -47,7 +47,7 @@ def test_release_cleans_up_what_the_lease_has_recorded(wait_timeout, rollback_ti
 
 def test_finished_host_releases_its_own_lease():
     step = record("change.verify_tls", cluster().context("h2"))
-    assert arguments(step, "etcd_host_lease", "h2") == {"name": "kv-h2", "state": "absent"}
+    assert arguments(step, "host_lease", "h2") == {"name": "kv-h2", "state": "absent"}
 
 
 @pytest.mark.parametrize("name", ["change.verify_tls", "lease.release"])
@@ -55,7 +55,7 @@ def test_release_flushes_what_other_programs_have_written_on_its_host(name):
     run = cluster(manage_firewall=True)
     taken = record("lease.take", run.context("h2"), leases={}).leases
     state = run.context("h1", leased_host="h1")
-    flush = record(name, state, leases=taken).args("etcd_host_lease absent")["flush"]
+    flush = record(name, state, leases=taken).args("host_lease release")["flush"]
     edited = [job["config_file"] for job in state.desired["jobs"].values()]
     assert {"/h1/bin/etcd", "/h1/etc/first_start.env", "/h1/etc/unfinished", *edited} <= set(flush["paths"])
     assert flush["trees"] == ["/etc/systemd/system", "/etc/firewalld", "/etc/ufw"]

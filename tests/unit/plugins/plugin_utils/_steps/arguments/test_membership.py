@@ -128,7 +128,7 @@ def test_wipe_sets_aside_and_deletes_only_the_data_of_its_host():
     run.plan["disposal"] = planned_disposal(disposal.DIFFERENT)
     step = record("members.wipe", at_move(run, "wipe"))
     assert arguments(step, "member_service", "h3") == service_of("h3", "stopped")
-    assert [file["path"] for file in step.args("etcd_host_files")["files"]] == ["/h3/etc/unfinished"]
+    assert [file["path"] for file in step.args("host_files")["files"]] == ["/h3/etc/unfinished"]
     assert arguments(step, "member_data", "h3") == {**data_of("h3"), "keep_as": "-kept"}
     deleted = [path for call in step.all("host_cleanup") for path in call.args["paths"]]
     assert deleted == ["/h3/data/member.new", "/h3/data/member", "/h3/log/wal.new", "/h3/log/wal"]

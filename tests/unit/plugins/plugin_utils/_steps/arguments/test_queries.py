@@ -77,7 +77,7 @@ def test_each_reachable_host_is_asked_about_an_unreachable_one():
 def test_plan_of_a_deployment_has_no_consent_by_default():
     run = cluster()
     run.certificates["due"] = [{"name": "n3", "file": "peer.crt", "reason": "expired"}]
-    args = arguments(record("plan.cluster", run.context("h2")), "etcd_cluster_plan", "h1")
+    args = arguments(record("plan.cluster", run.context("h2")), "cluster_plan", "h1")
     assert [{"name": host["name"], "peer_urls": host["peer_urls"]} for host in args.pop("hosts")] == MEMBERS
     assert args == {
         **connection("h1"),
@@ -109,7 +109,7 @@ def test_plan_of_a_deployment_has_no_consent_by_default():
     ],
 )
 def test_plan_gets_the_request_of_its_playbook(entry_point, options, expected):
-    args = record("plan.cluster", cluster(entry_point, **options).context("h2")).all("etcd_cluster_plan")[0].args
+    args = record("plan.cluster", cluster(entry_point, **options).context("h2")).all("cluster_plan")[0].args
     assert {name: args.get(name) for name in expected} == expected
 
 
@@ -118,13 +118,13 @@ def test_plan_gets_the_members_within_the_limit():
     for host in HOSTS:
         run.observed(host)["host"] = inspection(run.observed(host))["host"]
     step = record("plan.cluster", run.limit("h2").context("h2"))
-    assert arguments(step, "etcd_cluster_plan", "h2")["limit"] == ["n2"]
+    assert arguments(step, "cluster_plan", "h2")["limit"] == ["n2"]
 
 
 def test_planner_is_asked_about_an_offered_rebuild_without_waiting():
     lost = refused("data_lost", terms.rebuild("n3"))
-    step = record("plan.cluster", cluster().context("h2"), etcd_cluster_plan=[lost, {}])
-    question = step.all("etcd_cluster_plan")[1]
+    step = record("plan.cluster", cluster().context("h2"), cluster_plan=[lost, {}])
+    question = step.all("cluster_plan")[1]
     assert (question.host, question.check_mode) == ("h1", True)
     assert [host["name"] for host in question.args.pop("hosts")] == ["n1", "n2", "n3"]
     assert question.args == {
@@ -138,7 +138,7 @@ def test_planner_is_asked_about_an_offered_rebuild_without_waiting():
 
 def test_planner_is_asked_about_an_offered_removal_without_waiting():
     lost = refused("data_lost", terms.playbook("remove", member="n3"))
-    question = record("plan.cluster", cluster().context("h2"), etcd_cluster_plan=lost).all("etcd_member")[0]
+    question = record("plan.cluster", cluster().context("h2"), cluster_plan=lost).all("etcd_member")[0]
     assert (question.host, question.check_mode) == ("h1", True)
     assert question.args == {**connection("h1"), "accept": [], "wait_timeout": 0, "state": "absent", "name": "n3"}
 

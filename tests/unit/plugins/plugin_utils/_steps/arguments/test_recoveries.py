@@ -39,7 +39,7 @@ def test_recovery_is_planned_for_the_named_survivor(database_only):
         {"name": f"n{number}", "running": True, "state": "data", "directory": {"member_id": f"id of h{number}"}}
         for number in (1, 2, 3)
     ]
-    assert arguments(step, "etcd_recovery_plan", "h1") == {
+    assert arguments(step, "recovery_plan", "h1") == {
         **connection("h1"),
         "hosts": hosts,
         "unreachable": ["h4"],
@@ -52,7 +52,7 @@ def test_recovery_is_planned_for_the_named_survivor(database_only):
 
 
 def test_plan_of_a_recovery_gives_up_the_old_cluster():
-    args = record("plan.cluster", recovering().context("h2")).args("etcd_cluster_plan")
+    args = record("plan.cluster", recovering().context("h2")).args("cluster_plan")
     assert (args["assume_stopped"], args["forget"]) == (True, "orders")
 
 

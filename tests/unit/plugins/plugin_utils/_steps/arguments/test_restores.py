@@ -51,7 +51,7 @@ def test_snapshot_is_copied_to_the_data_disk_for_root_only():
     step = stage(cluster("restore"))
     assert step.args("stat") == {"path": COPY, "get_checksum": False}
     assert commands(step) == ["df --block-size=1 --output=avail /h2/data"]
-    assert arguments(step, "host_copy", "h2") == {
+    assert arguments(step, "transfers place", "h2") == {
         "src": "/plain.db",
         "dest": COPY,
         "owner": "root",
@@ -128,7 +128,7 @@ def test_activation_is_pinned_to_the_staged_ids():
 
 def test_revision_and_restore_are_recorded_outside_the_data_directory():
     state = with_snapshot(cluster("restore", backup_dir="")).context("h2", staged_data={**STAGED, "revision": 77})
-    args = arguments(record("restore.record_revision", state), "etcd_host_files", "h2")
+    args = arguments(record("restore.record_revision", state), "host_files", "h2")
     assert args["directories"] == [{"path": "/var/lib/quorum-etcd"}, {"path": "/var/lib/quorum-etcd/kv-h2.restores"}]
     revision, restore, marker = args["files"]
     assert marker["path"] == "/var/lib/quorum-etcd/kv-h2.recovering"
@@ -174,13 +174,13 @@ def refused_plan(running):
     run.host("h3")["running"] = running
     stored = [{"data": {"revision": revision}} for revision in (50, 60, 70)]
     return record(
-        "plan.cluster", run.context("h2"), etcd_cluster_plan=refused("would_replace_data"), member_data=stored
+        "plan.cluster", run.context("h2"), cluster_plan=refused("would_replace_data"), member_data=stored
     )
 
 
 def test_plan_gets_the_snapshot_and_reads_the_past_revisions_of_each_host():
     step = refused_plan(running=True)
-    args = step.args("etcd_cluster_plan")
+    args = step.args("cluster_plan")
     assert (args["restore_from"]["path"], args["restore_token"], args["assume_stopped"]) == (
         "/backups/monday.db",
         "orders",

@@ -106,7 +106,7 @@ def test_static_pod_is_controlled_through_its_manifest(name, entry_point, state,
 def test_started_member_is_reached_at_its_peer_port():
     run = cluster()
     run.of["h3"]["started"] = {"staged": {}}
-    args = arguments(record("members.check_reachable", at_move(run, "start", host="h2")), "wait_for", "h1")
+    args = arguments(record("members.check_reachable", at_move(run, "start", host="h2")), "probes await_port", "h1")
     assert "kv-h3" in args.pop("msg")
     assert args == {"host": "10.0.0.3", "port": 2380, "timeout": 10}
 
@@ -143,10 +143,10 @@ def test_restart_for_a_raft_snapshot_activates_no_change():
     run = cluster("upgrade", upgrade_to="3.7.3")
     run.plan["snapshots"] = [{"name": "n3", "entry": 7, "snapshot_count": 4}]
     found = {"host": {"raft_files": {"snapshot_index": 7}}}
-    step = record("members.restart", at_move(run, "take_snapshot"), etcd_host_info=found)
-    assert first_start_settings(step.args("etcd_host_files")["files"], "h3") == ['ETCD_SNAPSHOT_COUNT="4"']
+    step = record("members.restart", at_move(run, "take_snapshot"), host_info=found)
+    assert first_start_settings(step.args("host_files")["files"], "h3") == ['ETCD_SNAPSHOT_COUNT="4"']
     assert arguments(step, "etcd_restart", "h3") == {**RESTART, "wait_for_return": True}
-    assert step.args("etcd_host_info") == {
+    assert step.args("host_info") == {
         **data_of("h3"),
         "name": "n3",
         "peer_urls": ["https://10.0.0.3:2380"],
@@ -170,15 +170,15 @@ def test_reboot_asks_the_gate_and_records_the_dependents():
 def test_disks_are_inspected_again_before_a_reboot(is_foreign):
     run = foreign("reboot", supervisor=POD) if is_foreign else cluster("reboot")
     state = run.context("h3", move={"host": "h3"})
-    expected = arguments(record("hosts.inspect_briefly", state), "etcd_host_info", "h3")
-    assert arguments(record("reboot.before", state), "etcd_host_info", "h3") == expected
+    expected = arguments(record("hosts.inspect_briefly", state), "host_info", "h3")
+    assert arguments(record("reboot.before", state), "host_info", "h3") == expected
 
 
 def test_rebooted_host_starts_its_member_and_the_other_units():
     step = record("reboot.after", rebooting())
-    assert step.args("member_service started") == service_of("h3", "started")
+    assert step.args("member_service start") == service_of("h3", "started")
     assert arguments(step, "etcd_gate", "h3") == gate("h3", "running", name="n3", stall_timeout=33)
-    assert step.args("member_service dependents_started") == service_of("h3", "dependents_started")
+    assert step.args("member_service start_dependents") == service_of("h3", "dependents_started")
     assert commands(step) == ["timeout 91 systemctl start events.service"]
 
 

@@ -19,7 +19,7 @@ CONFIG = "/h2/etc/backup.conf"
 
 def test_backup_job_belongs_to_the_account_of_its_host():
     step = record("jobs.install", cluster(backup_schedule="daily").context("h2"))
-    args = arguments(step, "etcd_host_files", "h2")
+    args = arguments(step, "host_files", "h2")
     assert list(args.pop("secrets")) == [CONFIG]
     assert args == {
         "directories": [

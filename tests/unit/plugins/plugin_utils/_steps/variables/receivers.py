@@ -99,11 +99,11 @@ MAINTAIN_TIMER = _job("maintain.timer")
 METRICS_JOB = _job("metrics.conf", textfile_dir="/srv/textfiles")
 
 # Hosts and installation.
-INSPECTION = Receiver("main", "hosts.inspect", module("etcd_host_info"))
+INSPECTION = Receiver("main", "hosts.inspect", module("host_info"))
 ADDRESS = Receiver("main", "hosts.select_address", module("role_options"), _two_networks)
-LEASE = Receiver("reboot", "lease.take", module("etcd_host_lease"))
+LEASE = Receiver("reboot", "lease.take", module("host_lease"))
 FIREWALL = Receiver("main", "firewall.open_ports", result)
-ACCOUNT = Receiver("main", "install.host", module("etcd_host_files"), _new_host)
+ACCOUNT = Receiver("main", "install.host", module("host_files"), _new_host)
 APT = Receiver("main", "install.host", module("apt"), _new_host)
 HOLD = Receiver("main", "install.host", module("apt-mark"), _new_host)
 DOWNLOAD = Receiver("main", "install.download", module("release_archive"), _new_host, {"version": "3.6.16"})
@@ -120,11 +120,11 @@ ADOPTED = Receiver("adopt", "transition.save_variables", module("inventory_varia
 # Plans and members.
 QUERY = Receiver("maintain", "reports.query", module("etcd_cluster_info"))
 QUERY_WITH_FILES = QUERY.given(host_client_cert="/pem/certificate", host_client_key="/pem/key")
-PLAN = Receiver("main", "plan.cluster", module("etcd_cluster_plan"))
-RESTART_PLAN = Receiver("restart", "plan.cluster", module("etcd_cluster_plan"))
-REPLACE_PLAN = Receiver("replace", "plan.cluster", module("etcd_cluster_plan"))
-UPGRADE_PLAN = Receiver("upgrade", "plan.cluster", module("etcd_cluster_plan"), inventory={"version": "3.6.16"})
-DOWNGRADE_PLAN = Receiver("downgrade", "plan.cluster", module("etcd_cluster_plan"), inventory={"version": "3.6.16"})
+PLAN = Receiver("main", "plan.cluster", module("cluster_plan"))
+RESTART_PLAN = Receiver("restart", "plan.cluster", module("cluster_plan"))
+REPLACE_PLAN = Receiver("replace", "plan.cluster", module("cluster_plan"))
+UPGRADE_PLAN = Receiver("upgrade", "plan.cluster", module("cluster_plan"), inventory={"version": "3.6.16"})
+DOWNGRADE_PLAN = Receiver("downgrade", "plan.cluster", module("cluster_plan"), inventory={"version": "3.6.16"})
 RESTART = Receiver("main", "members.restart", module("etcd_restart"), _turn_of_n1)
 PROMOTION = Receiver("main", "members.promote", module("etcd_member"), _turn_of_n1)
 REMOVAL = Receiver("remove", "removal.remove", module("etcd_member"), _healthy, {"member": "n2"})
@@ -132,7 +132,7 @@ WIPE = Receiver("remove", "removal.decommission", module("host_cleanup", -1), in
 REBOOT_GATE = Receiver("reboot", "reboot.before_hook", module("etcd_gate"), _turn_of_n1)
 
 # Certificates and authentication.
-CA_INFO = Receiver("main", "ca.read", module("etcd_ca_info"))
+CA_INFO = Receiver("main", "ca.read", module("ca_info"))
 GIVEN_CAS = CA_INFO.given(**_GIVEN)
 NEW_CAS = Receiver("main", "ca.create", module("ca_files"), _no_ca)
 SIGNING = Receiver("main", "ca.issue", module("member_certificates"), renewing)
@@ -148,11 +148,11 @@ WAL_SEARCH = Receiver("restore", "replay.read_logs", module("member_replay"))
 _SELECTION = {"restore_from": "/a.db", "restore_keys": "*"}
 KEY_SEARCH = Receiver("restore_keys", "restore_keys.plan", module("member_replay"), _backup_on_h1, _SELECTION)
 KEY_PLAN = Receiver("restore_keys", "restore_keys.plan", module("member_keys"), _backup_on_h1, _SELECTION)
-RESTORE_PLAN = Receiver("restore", "plan.cluster", module("etcd_cluster_plan"), _snapshot)
+RESTORE_PLAN = Receiver("restore", "plan.cluster", module("cluster_plan"), _snapshot)
 RESTORE = Receiver(
     "restore", "restore.stage", module("etcd_snapshot_restore"), _snapshot, answers={"df": output("Avail\n999999999")}
 )
-RECOVERY_PLAN = Receiver("recover", "recover.plan_recovery", module("etcd_recovery_plan"), _data_read)
+RECOVERY_PLAN = Receiver("recover", "recover.plan_recovery", module("recovery_plan"), _data_read)
 ALARMS = Receiver("maintain", "maintenance.disarm_alarms", module("etcd_alarm"))
 DEFRAG = Receiver("maintain", "maintenance.defragment", module("etcd_defrag"))
 CHECK = Receiver(

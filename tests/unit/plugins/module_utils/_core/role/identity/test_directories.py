@@ -11,13 +11,13 @@ from pathlib import Path
 
 import pytest
 import trustme
-from ansible_collections.quorum.etcd.plugins.filter.inventory_paths import inventory_paths
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backups_on
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.directories import (
     backup_warnings,
     check_ca_directory,
     directory_name,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inventory_paths import inventory_paths
 from ansible_collections.quorum.etcd.plugins.plugin_utils._survey import survey
 
 from tests.unit.plugins.module_utils._core.role.instances import instance

@@ -1,6 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""Appends variables to an inventory's host_vars and group_vars files. Existing text is never changed."""
 
 from __future__ import annotations
 
@@ -11,62 +12,46 @@ import typing as t
 from pathlib import Path
 
 import yaml
-from ansible.plugins.action import ActionBase
 
-from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..module_utils._operations.host.atomic import flush, replace_file
 
-ARGUMENTS = {
-    "directory": {"type": "str", "default": ""},
-    "groups": {"type": "dict", "default": {}},
-    "hosts": {"type": "dict", "default": {}},
-}
+# The variables of each host or group, by its name.
+Variables = t.Mapping[str, t.Mapping[str, t.Any]]
+
 _HEADER = "# Written by quorum.etcd.adopt.\n"
 
 
-class ActionModule(ActionBase):  # type: ignore[misc]
-    """The action that appends variables to the inventory's host_vars and group_vars files, where they are missing."""
+def save_variables(directory: str, groups: Variables, hosts: Variables, check_mode: bool) -> dict[str, t.Any]:
+    """Saves the variables that the files below `directory` lack. Raises Refused.
 
-    TRANSFERS_FILES = False
-    _requires_connection = False
-
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
-        """Saves the variables of `hosts` and `groups` below `directory`. Returns the changed files and the new text."""
-        result = super().run(tmp, task_vars)
-        _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
-        # Converts Ansible's own types to plain ones.
-        arguments = json.loads(json.dumps(arguments))
-        directory = arguments["directory"]
-        try:
-            texts = _additions_by_file(arguments)
-            additions = {path: text for path, text in texts.items() if text}
-            if additions and not self._task.check_mode:
-                _append_to_files(additions, directory)
-            if directory and not self._task.check_mode:
-                # Also the files that a killed run has written.
-                flush(*map(str, texts))
-        except (OSError, UnicodeError) as error:
-            refusal = Refusal(PATH_UNUSABLE, f"cannot save the variables in {directory}: {error}", "Correct that.")
-            return {**result, "failed": True, **refusal_result(refusal)}
-        except Refused as refused:
-            return {**result, "failed": True, **refusal_result(refused.refusal)}
-        sections = (f"# {path.relative_to(directory or os.devnull)}\n{text}" for path, text in additions.items())
-        files = list(map(str, additions))
-        text = "\n".join(sections)
-        return {**result, "changed": bool(additions), "files": files, "text": text, "diff": {"prepared": text}}
+    The result has the changed `files`, and the added YAML as `text`. Without a directory, only check mode works.
+    """
+    try:
+        texts = _additions_by_file(directory, groups, hosts)
+        additions = {path: text for path, text in texts.items() if text}
+        if additions and not check_mode:
+            _append_to_files(additions, directory)
+        if directory and not check_mode:
+            # Also the files that a killed run has written.
+            flush(*map(str, texts))
+    except (OSError, UnicodeError) as error:
+        message = f"cannot save the variables in {directory}: {error}"
+        raise Refused(Refusal(PATH_UNUSABLE, message, "Correct that.")) from None
+    text = "\n".join(f"# {path.relative_to(directory or os.devnull)}\n{added}" for path, added in additions.items())
+    return {"changed": bool(additions), "files": list(map(str, additions)), "text": text, "diff": {"prepared": text}}
 
 
-def _additions_by_file(arguments: dict[str, t.Any]) -> dict[Path, str]:
+def _additions_by_file(directory: str, groups: Variables, hosts: Variables) -> dict[Path, str]:
     """Returns the YAML to append to the file of each host and group; empty for a file that lacks no variable."""
     texts = {}
     # Hosts first: after an interruption, the group's values must not apply to a host that differs.
-    for kind in ("host", "group"):
-        parent = Path(arguments["directory"] or os.devnull, f"{kind}_vars")
-        for name, variables in arguments[f"{kind}s"].items():
-            path = _variables_file(parent, name)
-            texts[path] = _yaml_to_append(path, variables)
+    for parent, by_name in (("host_vars", hosts), ("group_vars", groups)):
+        for name, variables in by_name.items():
+            path = _variables_file(Path(directory or os.devnull, parent), name)
+            # YAML cannot represent Ansible's own types.
+            texts[path] = _yaml_to_append(path, json.loads(json.dumps(variables)))
     return texts
 
 

@@ -6,8 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible.errors import AnsibleFilterError
-from ansible_collections.quorum.etcd.plugins.filter.restore_token import restore_token
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.restore_token import restore_token
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import restored_cluster
 
 URLS = ["https://10.0.0.1:2380"]
@@ -33,8 +32,3 @@ def test_token(before, label, token):
     cluster_id = restored_cluster({"n1": URLS}, before, "ab").cluster_id
     hosts = [{"name": "n1", "peer_urls": URLS, "data_dir": {"cluster_id": f"{cluster_id:x}"}}]
     assert restore_token("etcd", label, hosts, {"sha256": "ab"}) == token
-
-
-def test_incomplete_hosts_are_an_error():
-    with pytest.raises(AnsibleFilterError, match="peer_urls"):
-        restore_token("etcd", "", [{"name": "n1"}], {"sha256": "ab"})

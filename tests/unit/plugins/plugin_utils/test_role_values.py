@@ -1,13 +1,15 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Settings of etcd as environment variables."""
+"""The values of the role's lookup: etcd's settings as environment variables, and the guards of all values."""
 
 from __future__ import annotations
 
+from unittest import mock
+
 import pytest
-from ansible.errors import AnsibleFilterError
-from ansible_collections.quorum.etcd.plugins.filter.settings_as_environment import settings_as_environment
+from ansible.errors import AnsibleError
+from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import role_value, settings_as_environment
 
 
 @pytest.mark.parametrize(
@@ -42,16 +44,18 @@ def test_variables_are_translated_for_the_etcd_version():
     }
 
 
-@pytest.mark.parametrize(
-    "settings",
-    [
-        None,
-        "snapshot-count=1",
-        ["snapshot-count"],
-        {"log-level": {"a": 1}},
-        {"log-level": "info\nETCD_FORCE_NEW_CLUSTER=true"},
-    ],
-)
-def test_invalid_settings_are_rejected(settings):
-    with pytest.raises(AnsibleFilterError):
-        settings_as_environment(settings)
+@pytest.mark.parametrize("value", [{"a": 1}, "info\nETCD_FORCE_NEW_CLUSTER=true"])
+def test_invalid_settings_are_rejected(value):
+    with pytest.raises(AnsibleError, match="single line"):
+        settings_as_environment({"log-level": value})
+
+
+@pytest.mark.parametrize(("name", "variables"), [("moves", {}), ("unknown", {"etcd_cluster__options": {}})])
+def test_the_lookup_fails_outside_the_role_and_for_an_unknown_name(name, variables):
+    with pytest.raises(AnsibleError, match="only in the role"):
+        role_value(name, mock.Mock(), mock.Mock(), variables)
+
+
+@pytest.mark.parametrize("name", ["moves", "given_keys"])
+def test_a_host_that_skips_the_role_has_empty_values(name):
+    assert role_value(name, mock.Mock(), mock.Mock(), {"etcd_cluster__options": {"skipped": True}}) == []

@@ -1,0 +1,11 @@
+---
+- name: Show two lines
+  quorum.etcd.show:
+    text: "MEMBER  ROLE\nn1      leader\n"
+  register: shown
+  failed_when: shown is failed or shown is changed
+
+- name: Show nothing
+  quorum.etcd.show: {}  # noqa: args[module]
+  register: refused
+  failed_when: "'text' not in refused.msg | default('')"

@@ -1,0 +1,31 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The parts of the result of etcd_cluster_info that depend on its options and on its caller."""
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_cluster_info import describe_cluster
+
+from tests.unit.plugins.module_utils._module.scripted_tasks import call_on, cluster_of, run_task
+from tests.unit.plugins.module_utils._operations.scripted_cluster import peer_url
+
+DESIRED = [{"name": f"m{number}", "peer_urls": [peer_url(number)]} for number in (1, 2, 3)]
+
+
+@pytest.mark.parametrize(
+    ("options", "fields"),
+    [({}, set()), ({"hash": True}, {"hash"}), ({"desired_members": DESIRED}, {"plan", "refusal"})],
+)
+def test_optional_fields_are_returned_only_on_request(options, fields):
+    run = run_task("etcd_cluster_info", cluster_of(3), **options)
+    assert not run.changed
+    assert run.json.keys() & {"hash", "key_count", "plan", "refusal"} == fields
+
+
+def test_concerns_are_warnings_only_for_the_module():
+    for_module = run_task("etcd_cluster_info", cluster_of(2))
+    for_role = call_on(cluster_of(2), describe_cluster, context=PLAYBOOK)
+    for run in (for_module, for_role):
+        assert "even_size" in [concern["code"] for concern in run["concerns"]]
+    assert (bool(for_module.warnings), bool(for_role.warnings)) == (True, False)
