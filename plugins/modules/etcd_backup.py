@@ -337,13 +337,17 @@ error:
 
 import typing as t
 
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_backup import (
+    check_room,
+    rehearse_staged,
+    stage_backup,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.results import Outcome
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
     ACCEPT,
     CONNECTION,
     CONNECTION_TOGETHER,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_backup import check_room, rehearse_staged, stage_backup
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.results import Outcome
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import KEEP_EMPTY, VERBATIM, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 

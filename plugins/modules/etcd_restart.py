@@ -185,7 +185,12 @@ error:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_restart import restart_member
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
+    ACCEPT,
+    CONNECTION,
+    CONNECTION_TOGETHER,
+    WAIT,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 

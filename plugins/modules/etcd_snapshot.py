@@ -296,9 +296,9 @@ error:
     next_step: Use a user with the root role.
 """
 
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_snapshot import provide_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_snapshot import provide_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 

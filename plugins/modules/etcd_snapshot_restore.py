@@ -335,12 +335,12 @@ refusal:
     next_step: "Use another snapshot, or take this one again with etcd_snapshot (force: true)."
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import VERBATIM, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_snapshot_restore import (
     MIN_LEASE_TTL,
     REVISIONS_AHEAD,
     restore_member,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import VERBATIM, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
 

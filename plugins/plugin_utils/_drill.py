@@ -20,9 +20,9 @@ from ..module_utils._core.backup.snapshot_refusals import unusable_path
 from ..module_utils._core.options.converters import ConversionError
 from ..module_utils._core.options.log_position import log_position
 from ..module_utils._core.output.lines import wrap
+from ..module_utils._functions.failures import failure_result
 from ..module_utils._module.arguments import ACCEPT, CONNECTION
 from ..module_utils._module.option_forms import InvalidOption, parse_options
-from ..module_utils._functions.failures import failure_result
 from ..module_utils._operations.archive.bucket import Bucket, Selected
 from ..module_utils._operations.archive.bucket_files import parse_location
 from ..module_utils._operations.backup.snapshot_records import snapshot_data

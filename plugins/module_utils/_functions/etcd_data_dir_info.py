@@ -25,22 +25,22 @@ def describe_data_dir(*, data_dir: str, wal_dir: str = "", count_keys: bool = Fa
     if directory.alarms is not None:
         alarms = [{"member_id": hex_id(member_id), "alarm": alarm} for member_id, alarm in directory.alarms]
     fields = {
-            **asdict(directory),
-            "cluster_id": _hex_id_or_none(directory.cluster_id),
-            "member_id": _hex_id_or_none(directory.member_id),
-            "vote": _hex_id_or_none(directory.vote),
-            "known_commit": directory.known_commit,
-            "torn": directory.torn or None,
-            "members": _members_data(directory.members),
-            "removed": _hex_ids_or_none(directory.removed),
-            "members_at_last_index": _members_data(directory.members_at_last_index),
-            "stored_members": _members_data(directory.stored_members),
-            "stored_removed": _hex_ids_or_none(directory.stored_removed),
-            "v2_keys": _list_or_none(directory.v2_keys),
-            "users": _list_or_none(directory.users),
-            "roles": _list_or_none(directory.roles),
-            "alarms": alarms,
-            "damaged": list(directory.damaged),
+        **asdict(directory),
+        "cluster_id": _hex_id_or_none(directory.cluster_id),
+        "member_id": _hex_id_or_none(directory.member_id),
+        "vote": _hex_id_or_none(directory.vote),
+        "known_commit": directory.known_commit,
+        "torn": directory.torn or None,
+        "members": _members_data(directory.members),
+        "removed": _hex_ids_or_none(directory.removed),
+        "members_at_last_index": _members_data(directory.members_at_last_index),
+        "stored_members": _members_data(directory.stored_members),
+        "stored_removed": _hex_ids_or_none(directory.stored_removed),
+        "v2_keys": _list_or_none(directory.v2_keys),
+        "users": _list_or_none(directory.users),
+        "roles": _list_or_none(directory.roles),
+        "alarms": alarms,
+        "damaged": list(directory.damaged),
     }
     return {"changed": False, "directory": t.cast(DirectoryData, fields)}
 

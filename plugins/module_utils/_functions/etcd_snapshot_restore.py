@@ -132,7 +132,15 @@ def restore_member(
     """Restores or stages one member's data directory from a snapshot. Raises Refused, EtcdError."""
     members = {member: peer_urls_of(urls) for member, urls in initial_cluster.items()}
     goal = _Goal(
-        name, members, initial_cluster_token, release, bump_revision, min_revision, min_raft_index, min_lease_ttl, origin or {}
+        name,
+        members,
+        initial_cluster_token,
+        release,
+        bump_revision,
+        min_revision,
+        min_raft_index,
+        min_lease_ttl,
+        origin or {},
     )
     _require_valid(goal)
     passwords = _Passwords(root_password, root_password_file, previous_root_password, reset_root_password)

@@ -37,7 +37,12 @@ class ActivationResult(Outcome):
 
 
 def start(
-    *, service: str = "etcd", manifest: str = "", data_dir: str = "", wait_timeout: float = 120.0, check_mode: bool = False
+    *,
+    service: str = "etcd",
+    manifest: str = "",
+    data_dir: str = "",
+    wait_timeout: float = 120.0,
+    check_mode: bool = False,
 ) -> Outcome:
     """Starts the unit or static pod. Raises EtcdError.
 
