@@ -183,7 +183,15 @@ class Recorder:
         is_secret = task.no_log and not task.diff
         upload = staging.uploaded if staging else ""
         call = ModuleCall(
-            module, function, _json_round_trip(args), host, bool(check_mode), is_secret, environment, upload, self.starts
+            module,
+            function,
+            _json_round_trip(args),
+            host,
+            bool(check_mode),
+            is_secret,
+            environment,
+            upload,
+            self.starts,
         )
         answer, is_failing = self._answer(call), len(self.calls) == self.failing
         self.calls.append(call)

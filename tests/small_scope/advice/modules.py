@@ -21,12 +21,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report im
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import render_advice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import Planners
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.failures import failure_result
 from ansible_collections.quorum.etcd.plugins.module_utils._module import (
     etcd_cluster_info,
     etcd_cluster_plan,
     etcd_recovery_plan,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.failures import failure_result
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.admin.deployment import Decision
 
 from . import reports

@@ -32,6 +32,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
 from tests.support.age_keys import new_key
 from tests.support.disks import StrictDisk
 from tests.support.trees import locked, write_tree
+from tests.unit.plugins.module_utils._functions.test_ca_files import create_ca
+from tests.unit.plugins.module_utils._functions.test_client_files import CHANGED, Host
+from tests.unit.plugins.module_utils._functions.test_member_backups import store_replay
+from tests.unit.plugins.module_utils._functions.test_member_certificates import issue
+from tests.unit.plugins.module_utils._functions.test_member_change import Member
+from tests.unit.plugins.module_utils._functions.test_member_service import control
+from tests.unit.plugins.module_utils._functions.test_release_archive import DIGEST, MIRROR
 from tests.unit.plugins.module_utils._module import test_etcd_backup as backup_tests
 from tests.unit.plugins.module_utils._module.host_tasks import (
     ENDPOINTS,
@@ -44,15 +51,8 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
     staging_in,
 )
 from tests.unit.plugins.module_utils._module.systemd import Systemd
-from tests.unit.plugins.module_utils._functions.test_ca_files import create_ca
-from tests.unit.plugins.module_utils._functions.test_client_files import CHANGED, Host
 from tests.unit.plugins.module_utils._module.test_etcd_data_dir_snapshot import stopped_member
 from tests.unit.plugins.module_utils._module.test_etcd_snapshot import EXISTING, serve_snapshots
-from tests.unit.plugins.module_utils._functions.test_member_backups import store_replay
-from tests.unit.plugins.module_utils._functions.test_member_certificates import issue
-from tests.unit.plugins.module_utils._functions.test_member_change import Member
-from tests.unit.plugins.module_utils._functions.test_member_service import control
-from tests.unit.plugins.module_utils._functions.test_release_archive import DIGEST, MIRROR
 from tests.unit.plugins.module_utils._operations.archive.scripted_host import ScriptedHost
 from tests.unit.plugins.module_utils._operations.backup.test_retention import store
 from tests.unit.plugins.module_utils._operations.data.test_member_data import DATA

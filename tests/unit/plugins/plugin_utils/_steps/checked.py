@@ -27,9 +27,7 @@ TOLERATED = {
     # They report what they cannot read, or a later task does.
     **dict.fromkeys(("reports.query", "reports.compare", "uninstall.query", "identity.verify", SUMMARY), (INFO,)),
     "reports.try_handshakes": ("served_certificate",),
-    "diagnosis.status": (
-        *("member_data", "member_replay", "cluster_plan", "etcd_data_dir_info", "recovery_plan"),
-    ),
+    "diagnosis.status": (*("member_data", "member_replay", "cluster_plan", "etcd_data_dir_info", "recovery_plan"),),
     "diagnosis.check": ("cluster_plan", "member_data"),
     "drift.compare_host": (INSPECTION, "probes read_file"),
     **dict.fromkeys(
@@ -77,7 +75,9 @@ def writes(step, start=0):
 
 
 def _is_query(call):
-    return call.function == "query" and ("--query-port" in call.text or _is_search(call) or any(map(call.matches, QUERIES)))
+    return call.function == "query" and (
+        "--query-port" in call.text or _is_search(call) or any(map(call.matches, QUERIES))
+    )
 
 
 def _is_search(call):

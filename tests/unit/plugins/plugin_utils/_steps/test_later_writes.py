@@ -123,9 +123,7 @@ def test_the_hosts_and_the_controller_are_searched(tmp_path):
 @pytest.mark.parametrize(("after_stop", "count"), [(False, 1), (True, 0)])
 def test_a_recovery_gets_the_states_until_it_has_stopped_the_members(after_stop, count):
     run = with_state(recovering(), "", "backup", 20)
-    step = play(
-        "recover.plan_recovery", run.context(), {"after_stop": after_stop}, recovery_plan={"action": "recover"}
-    )
+    step = play("recover.plan_recovery", run.context(), {"after_stop": after_stop}, recovery_plan={"action": "recover"})
     args = step.args("recovery_plan")
     assert (len(args["known_states"]), args["cluster_name"]) == (count, "etcd")
 

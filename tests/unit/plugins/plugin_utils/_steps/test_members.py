@@ -79,9 +79,7 @@ def test_a_restart_activates_the_change_on_the_members_host_only():
 
 def upgrade(source="package", staged=None, version="3.7.3", **more):
     state = at_move(upgrading(install_from=source), "upgrade", 1, change=change(staged=staged))
-    return play(
-        "members.restart", state, etcd_restart={"version": version}, host_info={"version": "3.7.3"}, **more
-    )
+    return play("members.restart", state, etcd_restart={"version": version}, host_info={"version": "3.7.3"}, **more)
 
 
 @pytest.mark.parametrize(

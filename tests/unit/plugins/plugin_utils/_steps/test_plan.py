@@ -54,9 +54,7 @@ def test_a_plan_that_exceeds_the_playbook_is_refused_without_a_change():
 
 def test_the_plan_says_what_happens_to_the_data_that_it_discards():
     wipe = planning(move("wipe", 3))
-    result = play(
-        "plan.cluster", Run().context(), cluster_plan=wipe, member_data={"data": {"cluster_id": "c0"}}
-    ).result
+    result = play("plan.cluster", Run().context(), cluster_plan=wipe, member_data={"data": {"cluster_id": "c0"}}).result
     assert (result["disposal"]["fates"], "h3" in result["diff"]["prepared"]) == ({"h3": disposal.SET_ASIDE}, True)
 
 
@@ -105,9 +103,7 @@ def test_authentication_is_tried_before_any_change(answer, limit, outcome):
 @pytest.mark.parametrize(("connected", "handshakes"), [(["n2"], ["served_certificate"]), ([], [])])
 def test_certificates_of_the_hosts_are_checked_before_the_plan_is(connected, handshakes):
     run = Run(**ON_HOSTS)
-    result = play(
-        "plan.cluster", run.context(), cluster_plan=planning(move("restart", 1), connected=connected)
-    ).result
+    result = play("plan.cluster", run.context(), cluster_plan=planning(move("restart", 1), connected=connected)).result
     assert (result["is_checked"], result["needs_review"]) == (False, True)
     assert play("plan.check_host_certificates", run.context(plan=result)).labels == [
         "etcd_certificate_check",

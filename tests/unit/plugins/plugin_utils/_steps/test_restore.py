@@ -27,7 +27,12 @@ def test_a_rehearsal_gets_the_binary_of_a_static_pod(image, labels):
 def test_the_new_data_is_staged_and_rehearsed():
     step = play("restore.stage", restoring().context(), df=ROOM)
     copy, staging = step.calls[2:]
-    assert (copy.module, copy.is_secret, copy.args["mode"], copy.args["dest"]) == ("transfers place", True, "0600", COPY)
+    assert (copy.module, copy.is_secret, copy.args["mode"], copy.args["dest"]) == (
+        "transfers place",
+        True,
+        "0600",
+        COPY,
+    )
     assert (staging.label, staging.args["rehearse_with"]) == ("etcd_snapshot_restore staged", "/usr/bin/etcd")
     assert staging.args["min_revision"] > 10**9
 
@@ -85,7 +90,11 @@ def test_no_snapshot_is_copied_unless_it_is_restored(check_mode, planned):
 def test_a_snapshot_is_copied_again_only_if_it_is_gone(stat, copy_count):
     leases = {"h1": HELD._replace(unused_snapshot=COPY)}
     step = play("restore.stage", restoring().context(), leases=leases, df=ROOM, stat={"stat": stat})
-    assert (len(step.all("transfers place")), step.labels[-1], step.leases["h1"].unused_snapshot) == (copy_count, STAGE, "")
+    assert (len(step.all("transfers place")), step.labels[-1], step.leases["h1"].unused_snapshot) == (
+        copy_count,
+        STAGE,
+        "",
+    )
 
 
 def test_an_unused_snapshot_is_deleted_when_the_run_fails():

@@ -85,7 +85,9 @@ def test_files_that_changed_since_the_start_are_tested_before_a_restart():
 
 def test_member_with_an_expired_ca_keeps_its_live_settings():
     state = renewing(cluster(), unusable=["n2"], restart_together=["n2"]).context("h2", certificates_only=True)
-    assert arguments(record("change.stage_usable_certificates", state), "probes read_file", "h2") == {"src": "/h2/etc/etcd.env"}
+    assert arguments(record("change.stage_usable_certificates", state), "probes read_file", "h2") == {
+        "src": "/h2/etc/etcd.env"
+    }
 
 
 def test_only_the_ca_bundles_are_activated_early():

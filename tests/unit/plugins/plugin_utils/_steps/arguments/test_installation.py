@@ -37,9 +37,7 @@ def changing_version(entry_point="upgrade", **options):
 
 def download(run):
     found = [output("1"), output(""), output("h2/bin/etcd")]
-    return record(
-        "install.stage_version", run.context("h2"), find=found, df=output("Avail\n9999"), host_info=INSTALLED
-    )
+    return record("install.stage_version", run.context("h2"), find=found, df=output("Avail\n9999"), host_info=INSTALLED)
 
 
 def assert_prepares_host(args):

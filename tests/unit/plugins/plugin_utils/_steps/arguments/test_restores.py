@@ -173,9 +173,7 @@ def refused_plan(running):
     run = with_snapshot(cluster("restore"))
     run.host("h3")["running"] = running
     stored = [{"data": {"revision": revision}} for revision in (50, 60, 70)]
-    return record(
-        "plan.cluster", run.context("h2"), cluster_plan=refused("would_replace_data"), member_data=stored
-    )
+    return record("plan.cluster", run.context("h2"), cluster_plan=refused("would_replace_data"), member_data=stored)
 
 
 def test_plan_gets_the_snapshot_and_reads_the_past_revisions_of_each_host():
