@@ -10,7 +10,8 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_snapshot, scheduled_backup, scheduled_jobs
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import etcd_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_backup, scheduled_jobs
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot as snapshot_operation
 
 from tests.unit.plugins.module_utils._operations.backup.test_snapshot import blobs

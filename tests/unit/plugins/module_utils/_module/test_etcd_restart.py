@@ -8,7 +8,7 @@ from functools import partial
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_restart as module
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import etcd_restart as module
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import disks
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.host_files import Access, File
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file

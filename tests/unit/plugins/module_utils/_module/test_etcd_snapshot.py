@@ -7,7 +7,7 @@ import gzip
 import os
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import etcd_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 
 from tests.support.trees import read_tree, write_tree

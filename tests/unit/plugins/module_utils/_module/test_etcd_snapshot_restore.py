@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_walk import Summary
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import BUMP, WAL_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_snapshot_restore
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import etcd_snapshot_restore
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import verification
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import append_checksum
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
