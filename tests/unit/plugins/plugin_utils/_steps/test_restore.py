@@ -13,7 +13,7 @@ from tests.unit.plugins.module_utils._core.role.instances import POD
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import DATA, foreign, restoring, with_password
 
-STAGED = {**default_result("etcd_snapshot_restore", {"state": "staged"}), "was_in_place": False}
+STAGED = {**default_result("etcd_snapshot_restore", "staged"), "was_in_place": False}
 COPY = f"{DATA}/restore.snapshot"
 ROOM, NO_ROOM = output("Avail\n999999999"), output("Avail\n0")
 STAGE, STOP, ACTIVATE = "etcd_snapshot_restore staged", "member_service stop", "member_service activate_restored"

@@ -25,7 +25,7 @@ from tests.unit.plugins.plugin_utils._steps.states import restoring
 COPY = "/h2/data/restore.snapshot"
 ROOM = output("Avail\n999999999")
 STAGED = {
-    **default_result("etcd_snapshot_restore", {"state": "staged"}),
+    **default_result("etcd_snapshot_restore", "staged"),
     "was_in_place": False,
     "cluster_id": "c2",
     "member": {"id": "b2"},
