@@ -46,7 +46,9 @@ def run_module(module: AnsibleModule, function: Function, **extra: object) -> No
 
 def _arguments(params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Returns a function's arguments for a module's options. Raises InvalidEndpoint."""
-    arguments = {name: value for name, value in params.items() if value is not None and name not in CONNECTION}
-    if "endpoints" in params:
-        arguments["connection"] = connection_options(params)
-    return arguments
+    given = {name: value for name, value in params.items() if value is not None}
+    if "endpoints" not in params:
+        # Such a module may have its own option with the name of a connection option, such as root_password_file.
+        return given
+    arguments = {name: value for name, value in given.items() if name not in CONNECTION}
+    return {**arguments, "connection": connection_options(params)}
