@@ -353,7 +353,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run
 
 
 def _run_on_host(staging: str, check_mode: bool, src: str = "", staging_size: int = 0, **options: t.Any) -> Outcome:
-    """Takes a snapshot. For `src`, the action plugin calls this with `staging_size` before its upload, and again after."""
+    """Takes a snapshot. For `src`, the action plugin calls this with `staging_size`, and again after its upload."""
     if not src:
         # The other options are for the controller.
         source = {name: value for name, value in options.items() if name in stage_backup.__annotations__}

@@ -36,7 +36,7 @@ options:
     type: bool
     default: false
 seealso:
-  - module: quorum.etcd.etcd_host_info
+  - module: quorum.etcd.etcd_data_dir_snapshot
 """
 
 EXAMPLES = r"""

@@ -10,8 +10,8 @@ module: given_certificate_check
 short_description: Check user-provided certificates on the controller
 version_added: 0.1.0
 description:
-  - Reads files on the controller with the P(quorum.etcd.pem#lookup) lookup, which decrypts and normalizes them, and
-    applies the checks of M(quorum.etcd.etcd_certificate_check) to the result.
+  - Reads files on the controller, decrypts and normalizes them, and applies the checks of
+    M(quorum.etcd.etcd_certificate_check) to the result.
   - It changes nothing and returns no keys.
 author:
   - The quorum.etcd founders (@quorum-etcd)

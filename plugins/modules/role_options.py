@@ -14,8 +14,8 @@ description:
     errors at once. Every entry point runs this module, which requires the role's variables to be in scope.
   - Each variable is returned under its name without the C(etcd_cluster_) prefix. Secrets are validated but not
     returned.
-  - Variables that are not set take their values from M(quorum.etcd.member_discovery_info) if another tool manages the
-    host's member. The module refuses a run that would interfere with such a member.
+  - If another tool manages the host's member, variables that are not set take their values from it. The module refuses
+    a run that would interfere with such a member.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:

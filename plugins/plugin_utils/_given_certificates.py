@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..module_utils._core.records.checks import CertificateOptions
 from ..module_utils._core.records.options import Options
 from ..module_utils._core.role.install.addresses import is_tentative
 from ..module_utils._core.role.run.state import OPTIONS, PREFIX, Run
@@ -25,7 +26,7 @@ def check_given_options(options: Options, loader: t.Any, templar: t.Any, task_va
 
 
 def check_given(
-    certificates: t.Iterable[t.Mapping[str, t.Any]], loader: t.Any, templar: t.Any, variables: t.Mapping[str, t.Any]
+    certificates: t.Iterable[CertificateOptions], loader: t.Any, templar: t.Any, variables: t.Mapping[str, t.Any]
 ) -> None:
     """Verifies certificates and keys that the user provides on the controller. Raises Refused if any is unusable."""
     check_files(certificates, lambda path, kind: normalized_text(path, kind, loader, templar, variables).encode())

@@ -27,7 +27,8 @@ ALLOWED_IMPORTS = {
     "_formats": {"_core.state.text"},
     "_client": {"_formats", "_core.state.model", "_core.state.text", "_core.refusals"},
     "_operations": {"_client", "_formats", "_core"},
-    "_module": {"_operations", "_client", "_formats", "_core"},
+    "_functions": {"_operations", "_client", "_formats", "_core"},
+    "_module": {"_functions", "_operations", "_client", "_formats", "_core"},
 }
 # What the core may use of the standard library: values and text, no clock, no environment, no files, no network.
 PURE = {
@@ -225,6 +226,13 @@ def test_a_layer_imports_only_the_layers_below_it(layer):
     assert not wrong
 
 
+def test_no_function_for_a_host_imports_ansible():
+    """The role sends no part of Ansible with its functions. Only the controller downloads releases."""
+    below_modules = [path for path in MODULE_UTILS.rglob("*.py") if path.parent.name != "_module"]
+    importers = [path for path in below_modules if any(may_import(name, {"ansible"}) for name in imports_of(path))]
+    assert importers == [MODULE_UTILS / "_functions" / "release_archive.py"]
+
+
 def test_there_is_no_other_layer():
     assert {path.name for path in MODULE_UTILS.iterdir() if path.name not in ("__init__.py", "__pycache__")} == set(
         ALLOWED_IMPORTS
@@ -265,8 +273,8 @@ def modules() -> list[Path]:
 
 @pytest.mark.parametrize("path", modules(), ids=lambda path: path.stem)
 def test_a_module_is_thin(path):
-    """Documentation, arguments in, one call, JSON out: it uses `_module` alone and its main() has at most 40 lines."""
-    assert {name for name in own_imports(path) if not may_import(name, {"_module"})} == set()
+    """Documentation, arguments in, one call, JSON out: it uses only the two top layers, and has a short main()."""
+    assert {name for name in own_imports(path) if not may_import(name, {"_module", "_functions"})} == set()
     functions = [node for node in ast.parse(path.read_text()).body if isinstance(node, ast.FunctionDef)]
     if not functions:
         assert (PLUGINS / "action" / path.name).exists()

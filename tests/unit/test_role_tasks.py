@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options import m
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import EXCLUDED_HOST, PREFIX, Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _scope
-from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
+from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import GIVEN_FILES, VALUES
 
 from tests.support.fast_yaml import load_yaml
 
@@ -77,7 +77,7 @@ def test_a_step_exists_and_takes_its_options(step):
 
 def test_the_lookup_has_exactly_the_values_that_the_role_uses():
     used = set(re.findall(r"role_value', '(\w+)", text_of("tasks", "vars", "templates")))
-    assert used == set(VALUES)
+    assert used == {*VALUES, *GIVEN_FILES, "inventory_paths"}
 
 
 def test_every_variable_that_is_read_is_assigned_and_the_reverse():

@@ -63,7 +63,7 @@ def deliver(
         dest, owner, files, secrets, live_files, reload_command, health_command, manifest, flags, force_reload
     )
     with _as_preflight_failure():
-        state: ClientState = {
+        state: Delivered = {
             "installed": _is_installed(dest),
             **_describe_certificate(client, certificate, request_timeout),
             **_describe_processes(client, processes),

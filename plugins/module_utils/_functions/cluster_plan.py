@@ -182,7 +182,7 @@ def host_of(host: PlannedHost) -> Host:
         past=_parse_prior_config(host.get("past") or {}),
         raft_files=None if raft_files is None else _parse_raft_files(raft_files),
         release=host.get("release") or "",
-        changes=tuple(SettingChange(flag, *values) for flag, values in (host.get("changes") or {}).items()),
+        changes=tuple(SettingChange(flag, *values) for flag, values in host.get("changes", {}).items()),
         notes=tuple(host.get("notes") or ()),
     )
 

@@ -58,7 +58,7 @@ def stage_backup(
     stall_timeout: float = 60.0,
     check_mode: bool = False,
 ) -> StagedBackup:
-    """Saves a snapshot of `data_dir` or else of the cluster at `staging`. Raises Refused, EtcdError, InvalidEndpoint."""
+    """Saves a snapshot of `data_dir`, or of the cluster, at `staging`. Raises Refused, EtcdError, InvalidEndpoint."""
     if not check_mode:
         remove_abandoned(staging)
     result: StagedBackup

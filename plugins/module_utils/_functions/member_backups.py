@@ -31,10 +31,6 @@ if t.TYPE_CHECKING:
     from .._operations.restore.contents import Contents
 
 
-class ListedBackups(Outcome, Listing):
-    """The backups are those that have a record, the newest first."""
-
-
 class _WithContents(Outcome, total=False):
     # Present with a snapshot.
     contents: Contents
@@ -54,9 +50,12 @@ class Offsite(t.TypedDict):
     config_dir: str
 
 
-def list_backups(*, directory: str = "", path: str = "", count_keys: bool = False) -> ListedBackups:
-    """Describes the backups in `directory`, and the file at `path`. Counting keys reads the newest backups."""
-    return {**catalog.build_listing(directory, path, count_keys)}
+def list_backups(*, directory: str = "", path: str = "", count_keys: bool = False) -> Listing:
+    """Describes the backups in `directory` that have a record, the newest first, and the file at `path`.
+
+    Counting keys reads the newest backups.
+    """
+    return catalog.build_listing(directory, path, count_keys)
 
 
 def describe(*, path: str) -> DescribedSnapshot:

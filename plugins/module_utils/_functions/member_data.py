@@ -28,10 +28,6 @@ class KeyCount(Outcome):
     key_count: int | None
 
 
-class DigestedData(Outcome, Digests):
-    """`damage` is empty if the database is intact, or cannot be opened."""
-
-
 class DataOrigin(Outcome):
     # Whether the member has received its database from a leader. None if the WAL does not show that.
     was_copied: bool | None
@@ -61,12 +57,12 @@ def count_keys(*, data_dir: str) -> KeyCount:
     return {"key_count": stored_key_count(database_path(data_dir))}
 
 
-def digest(*, data_dir: str, compacted: int, revisions: t.Sequence[int]) -> DigestedData:
+def digest(*, data_dir: str, compacted: int, revisions: t.Sequence[int]) -> Digests:
     """Digests the keys and values after `compacted` up to each revision, which reads the whole database.
 
-    etcd may be running.
+    etcd may be running. `damage` is empty if the database is intact, or cannot be opened.
     """
-    return {**digest_data(data_dir, compacted, revisions)}
+    return digest_data(data_dir, compacted, revisions)
 
 
 def origin(*, data_dir: str, wal_dir: str = "") -> DataOrigin:

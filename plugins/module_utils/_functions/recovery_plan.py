@@ -88,6 +88,7 @@ def _recorded_client_urls(directories: t.Sequence[DataDirectory]) -> list[str]:
 
 def _parse_host(host: RecoveryHost) -> SurvivingData:
     directory = host["directory"]
+    numbers: dict[str, t.Any] = {name: directory.get(name) for name in _NUMERIC_FIELDS}
     return SurvivingData(
         name=host["name"],
         is_running=host["running"],
@@ -104,7 +105,7 @@ def _parse_host(host: RecoveryHost) -> SurvivingData:
             v2_keys=tuple(directory.get("v2_keys") or ()),
             damaged=tuple(directory.get("damaged") or ()),
             replay=Replay(**directory["replay"]) if directory.get("replay") else None,
-            **{name: directory.get(name) for name in _NUMERIC_FIELDS},
+            **numbers,
         ),
     )
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The entry point of the jobs that systemd timers run on a host.
 
-The lookup `backup_program` packs it as a standalone program, so it must import nothing from Ansible.
+`plugin_utils/_bundle.py` packs it as a standalone program, so it must import nothing from Ansible.
 """
 
 from __future__ import annotations

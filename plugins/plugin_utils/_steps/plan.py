@@ -16,7 +16,6 @@ from ...module_utils._core.role.clients.clients import client_accounts, unreacha
 from ...module_utils._core.role.clients.root_password import limited_password_change_refusal
 from ...module_utils._core.role.data import disposal, former_hosts, later_states, quota, restoration, revision
 from ...module_utils._core.role.data.new_origin import new_origin
-from ...module_utils._core.role.data.restore_token import restore_token
 from ...module_utils._core.role.protection.encryption import backs_up_before_moves
 from ...module_utils._core.role.report import differences
 from ...module_utils._core.role.run import conditions
@@ -31,6 +30,7 @@ from ...module_utils._core.state.peer_urls import normalise
 from ...module_utils._formats.raft.bootstrap_files import BUMP, restored_cluster
 from ...module_utils._functions import cluster_plan, etcd_certificate_check, etcd_downgrade
 from ...module_utils._operations.backup.past_revisions import past_revisions
+from ...module_utils._operations.restore.cluster_token import restore_token
 from .._call import Call
 from .._compat import Data
 from .._play import strategy_problems

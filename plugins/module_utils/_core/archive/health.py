@@ -17,7 +17,7 @@ from ..state.times import utc_text
 
 # The state of the archive's timer, with the fields of its status file.
 Status = t.Mapping[str, t.Any]
-# A result of etcd_host_info.
+# A result of host_info.
 HostResult = t.Mapping[str, t.Any]
 # Why `restore` would refuse each member's archive, or None if it would not. A member is missing if that is unknown.
 Verdicts = t.Mapping[str, t.Optional[Refusal]]
@@ -93,7 +93,7 @@ def archive_summary(results: t.Iterable[HostResult], verdicts: Verdicts, context
 
 
 def has_archive(result: HostResult) -> bool:
-    """Returns whether an etcd_host_info result shows a WAL archive of the host's current cluster."""
+    """Returns whether a host_info result shows a WAL archive of the host's current cluster."""
     status = result.get("jobs", {}).get(ARCHIVE)
     if not (status and status.get("saved_until")):
         return False

@@ -146,7 +146,7 @@ def _format_time(taken_at: str) -> str:
 
 
 def backups_on(host_info: t.Mapping[str, t.Any]) -> t.Iterator[HostBackups]:
-    """Yields the backup status from an etcd_host_info result, or nothing if the host has no scheduled backups."""
+    """Yields the backup status from a host_info result, or nothing if the host has no scheduled backups."""
     status = host_info.get("backups")
     if not status:
         return

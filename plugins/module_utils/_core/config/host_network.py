@@ -32,7 +32,7 @@ def network_contains(network: str, ip: str) -> bool:
 
 @dataclass(frozen=True)
 class HostNetwork:
-    """A host's addresses and routes. `interfaces` has them as member_discovery_info returns them; None if unknown.
+    """A host's addresses and routes. `interfaces` has them as host_discovery returns them; None if unknown.
 
     `login` is the address to which Ansible connects, and `gathered` that of the default route in Ansible's facts. Each
     is empty unless it is an IP address that other hosts can use.

@@ -279,7 +279,7 @@ def _check_files_read(request: UpgradeRequest, members: t.Iterable[Member]) -> R
         codes.RAFT_FILES_UNREAD,
         f"cannot verify that it can start with the snapshot and WAL files of {unread_members}",
         Advice(
-            "Run quorum.etcd.etcd_host_info as root with raft_files: true on each host.",
+            "Run the playbook quorum.etcd.upgrade, which reads these files on each host.",
             advise(
                 "Rebuild a member whose files are damaged ({}). To upgrade unchecked, use {}.",
                 terms.rebuild(terms.NAME),

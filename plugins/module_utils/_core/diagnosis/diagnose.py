@@ -198,7 +198,7 @@ def _slow_disk_findings(
 
 
 def _handshake_findings(observation: Observation) -> t.Iterator[Finding]:
-    """Yields a finding for each TLS handshake of etcd_served_certificate that has failed."""
+    """Yields a finding for each TLS handshake of served_certificate that has failed."""
     step = network.TLS_STEP if observation.hosts else ""
     for handshake in observation.handshakes:
         if "error" in handshake:

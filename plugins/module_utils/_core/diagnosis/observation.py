@@ -82,7 +82,7 @@ class Observation:
 
     # The result of etcd_cluster_info, even if it failed.
     cluster: Result
-    # The results of etcd_host_info, and those of them with evidence about a member.
+    # The results of host_info, and those of them with evidence about a member.
     results: t.Sequence[Result] = ()
     hosts: t.Sequence[MemberHost] = ()
     # The inspected hosts that have neither data nor the configuration of a member.
@@ -99,7 +99,7 @@ class Observation:
     compares_data: bool = False
     # The refusal of each suggested playbook run that would fail.
     objections: Objections = field(default_factory=dict)
-    # The results of etcd_served_certificate.
+    # The results of served_certificate.
     handshakes: t.Sequence[Result] = ()
     backups: t.Sequence[HostBackups] = ()
     archives: Verdicts = field(default_factory=dict)

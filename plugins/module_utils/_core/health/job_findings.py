@@ -24,7 +24,7 @@ def is_overdue(status: Status) -> bool:
 
 
 def job_concerns(host_info: Status) -> t.Iterator[Finding]:
-    """Yields at most one finding for each scheduled job in a result of etcd_host_info."""
+    """Yields at most one finding for each scheduled job in a result of host_info."""
     for job, status in host_info.get("jobs", {}).items():
         if not status:
             continue

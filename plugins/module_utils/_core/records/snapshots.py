@@ -267,8 +267,8 @@ class Restored(t.TypedDict):
     member: StoredMemberData
     members: list[StoredMemberData]
     revision: int
-    snapshot_revision: int
-    authentication: bool
+    snapshot_revision: int | None
+    authentication: bool | None
     root_password_replaced: bool
     was_in_place: bool
     kept: list[str]
@@ -298,7 +298,7 @@ class DataDirInfo(t.TypedDict):
 
 
 class RecoveryData(t.TypedDict):
-    """The plan for a cluster that has lost quorum, as etcd_recovery_plan returns it."""
+    """The plan for a cluster that has lost quorum, as recovery_plan returns it."""
 
     action: str
     survivor: str

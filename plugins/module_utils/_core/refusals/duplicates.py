@@ -44,7 +44,7 @@ def check_hosts_distinct(hosts: t.Iterable[tuple[str, t.Mapping[str, t.Any]]]) -
     """Refuses if several hosts run etcd with the same cluster ID and member ID.
 
     This also finds processes that no endpoint leads to, such as those that listen on localhost only. `hosts` pairs a
-    label with the `host` that etcd_host_info returns.
+    label with the `host` that host_info returns.
     """
     labels_by_identity: dict[tuple[str, str], list[str]] = {}
     for label, host in hosts:

@@ -190,6 +190,4 @@ USE_HTTPS = Advice(
 )
 # The second variable of each overrides the first.
 UPGRADE_TARGET = Advice("upgrade_to", "etcd_cluster_version (and etcd_cluster_upgrade_to, if it is set)")
-DOWNGRADE_TARGET = Advice(
-    "release (downgrade_to in etcd_cluster_plan)", "etcd_cluster_version (and etcd_cluster_downgrade_to, if it is set)"
-)
+DOWNGRADE_TARGET = Advice("release", "etcd_cluster_version (and etcd_cluster_downgrade_to, if it is set)")

@@ -70,7 +70,7 @@ def _describe_expiry(days: int) -> str:
 
 
 def expiring_on(host_info: t.Mapping[str, t.Any]) -> t.Iterator[ExpiringCertificate]:
-    """Extracts the expiring certificates from an etcd_host_info result."""
+    """Extracts the expiring certificates from a host_info result."""
     for certificate in host_info["expiring"]:
         file = certificate["path"].rpartition("/")[2]
         yield ExpiringCertificate(

@@ -42,8 +42,8 @@ def describe_foreign_instance(
 ) -> Data:
     """Returns the settings, credentials, files and unit details of an etcd that the role does not manage.
 
-    The return values of member_discovery_info document the keys. Client TLS files are looked for in `preferred_dir`
-    first. In the search for expired certificates, `credentials` replace those that were found.
+    `_core/records/discovery.py` lists the keys. Client TLS files are looked for in `preferred_dir` first.
+    In the search for expired certificates, `credentials` replace those that were found.
     """
     database = read_database(instance.data_dir)
     member_id = inspect_data_dir(instance.data_dir, instance.settings.get("wal-dir", "")).member_id

@@ -60,7 +60,7 @@ class Subject(t.NamedTuple):
 def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subject, began: float) -> EvidenceData:
     """Returns the facts for a diagnosis of the local member: its process, log, data, ports and certificates.
 
-    `request` is the option `evidence` of etcd_host_info, and `began` is when the inspection of the host started. Raises
+    `request` is the argument `evidence` of host_info, and `began` is when the inspection of the host started. Raises
     OSError if the member's files cannot be opened.
     """
     service = subject.service

@@ -45,7 +45,7 @@ _TIMEOUT_SECONDS = 10
 def describe_interfaces() -> Data | None:
     """Returns the host's `addresses`, unicast `routes` and `local` destinations; None if the kernel cannot be queried.
 
-    The return value `interfaces` of member_discovery_info documents the fields.
+    `_core/config/host_network.py` reads the fields.
     """
     try:
         names = dict(socket.if_nameindex())

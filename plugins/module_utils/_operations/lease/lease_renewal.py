@@ -10,7 +10,6 @@ import threading
 
 from ..._core.deploy import run_lease
 from ..._core.deploy.run_lease import Instant, Lease
-from ..._core.refusals.advice import Advice
 from ..._core.refusals.refusal import LEASE_LOST, Refusal
 from ..cluster.exceptions import Refused
 from .lease_file import Decision, LeaseProblem, update_lease
@@ -48,8 +47,7 @@ class LeaseRenewal:
         if isinstance(decision, Lease):
             return decision
         message = f"this run does not hold the lease {self._name} on this host"
-        next_step = Advice("Take it first with quorum.etcd.etcd_host_lease.", "Run the playbook again.")
-        raise Refused(decision or Refusal(LEASE_LOST, message, next_step))
+        raise Refused(decision or Refusal(LEASE_LOST, message, "Run the playbook again."))
 
     def _renew_if_held(self, lease: Lease | None, now: Instant) -> Decision:
         """Returns the renewed lease if this run still holds it; otherwise a refusal or None."""

@@ -18,7 +18,11 @@ ROUTE = {"ansible_facts": {"ansible_default_ipv4": {"address": "10.0.0.9"}}}
 
 
 def target(result):
-    return mock.Mock(variables={"inventory_hostname": "h1", DEFAULT_ADDRESS: ""}, run=mock.Mock(side_effect=[result]))
+    return mock.Mock(
+        variables={"inventory_hostname": "h1", DEFAULT_ADDRESS: ""},
+        run=mock.Mock(side_effect=[result]),
+        call=mock.Mock(side_effect=[result if isinstance(result, Exception) else [result]]),
+    )
 
 
 class Variables:
@@ -35,7 +39,10 @@ class Variables:
 def test_discovery_runs_in_check_mode_without_unset_arguments():
     host = target({"instances": []})
     assert HostDiscovery(host).instances({"service": "kv", "urls": None}, DEPLOY, True) == {"instances": []}
-    host.run.assert_called_once_with("quorum.etcd.member_discovery_info", {"service": "kv"}, check_mode=True)
+    arguments = {"service": "kv", "documents": {}}
+    host.call.assert_called_once_with(
+        [{"name": "host_discovery.discover", "args": arguments, "check_mode": True, "required": True}]
+    )
 
 
 def test_an_unreachable_host_fails_only_if_it_is_required():

@@ -8,14 +8,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failur
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import failure_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import failure
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal, invalid_variables
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import host_cleanup, host_files, probes
+from ansible_collections.quorum.etcd.plugins.plugin_utils._call import Call
 from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import EACH_HOST, STEPS, reads, writes
-from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call
 
 from tests.support.module_results import refused
 from tests.support.recorder import Recorder
 from tests.unit.plugins.module_utils._core.role.runs import Run
 
 WRITES = writes(EACH_HOST)
+WRITE = Call(host_files.ensure, files=[])
+DELETE = Call(host_cleanup.clean_up, paths=["/a"])
 
 
 @pytest.fixture
@@ -44,21 +47,57 @@ def test_only_a_writing_step_of_a_writing_run_can_change_anything(run_step, run,
     def act(step):
         step.query("read")
         step.command("write")
-        step.call(Call("ansible.legacy.copy", {}, check_mode=False))
-        step.call(Call("ansible.legacy.file", {}, host="h2"))
+        step.module("ansible.builtin.copy", {})
+        step.module("ansible.builtin.file", {}, host="h2")
+        step.call(WRITE)
+        step.call(DELETE.on("h2"))
+        step.call(DELETE.in_check_mode())
 
-    real = [call.label for call in run_step(act, run, scope, check_mode).calls if not call.check_mode]
-    assert real == (["read", "write", "copy"] if may_write else ["read"])
+    query, *others = run_step(act, run, scope, check_mode).calls
+    assert (query.function, query.label) == ("query", "read")
+    real = [call.module for call in others if not call.check_mode]
+    assert real == (["commands", "copy", "host_files"] if may_write else [])
+
+
+def test_successive_calls_on_a_host_share_a_start(run_step):
+    step = run_step(lambda step: {"results": step.calls(WRITE, DELETE, DELETE.on("h2"), WRITE)})
+    assert [(call.host, call.start) for call in step.calls] == [("h1", 1), ("h1", 1), ("h2", 2), ("h1", 3)]
+
+
+@pytest.mark.parametrize(("is_optional", "calls", "outcome"), [(False, 1, "too_little_room"), (True, 3, "ok")])
+def test_only_the_failure_of_a_required_call_stops_the_later_ones(run_step, is_optional, calls, outcome):
+    def act(step):
+        step.calls(WRITE.optional(is_optional), DELETE, DELETE.on("h2"))
+
+    step = run_step(act, host_files=refused("too_little_room"))
+    assert (len(step.calls), step.outcome) == (calls, outcome)
+
+
+@pytest.mark.parametrize(("methods", "count"), [(["call"], 1), (["probe"], 0), (["probe", "call"], 1)])
+def test_a_probe_reports_neither_changes_nor_warnings(run_step, methods, count):
+    def act(step):
+        for method in methods:
+            getattr(step, method)(WRITE)
+
+    step = run_step(act, host_files={"changed": True, "warnings": ["The change would leave two members."]})
+    assert (len(step.warnings), step.result["changed"]) == (count, bool(count))
+    assert [call.check_mode for call in step.calls] == [method == "probe" for method in methods]
+
+
+def test_a_call_takes_no_positional_arguments():
+    with pytest.raises(TypeError):
+        Call(probes.read_file, "/a")
 
 
 @pytest.mark.parametrize("has_moves", [False, True])
 def test_only_the_diff_of_a_plan_is_extended(run_step, has_moves):
     def act(step):
-        step.calls(Call("ansible.legacy.file", {}), Call("ansible.legacy.copy", {}))
+        step.calls(WRITE, DELETE)
         step.extend_plan("b")
 
     other = {"before": "off", "after": "on"}
-    result = run_step(act, file={"changed": has_moves, "diff": {"prepared": "a"}}, copy={"diff": other}).result
+    plan = {"changed": has_moves, "diff": {"prepared": "a"}}
+    result = run_step(act, host_files=plan, host_cleanup={"changed": True, "diff": other}).result
     assert result["diff"] == ([{"prepared": "ab"}, other] if has_moves else other)
 
 

@@ -45,7 +45,7 @@ _WITHOUT_CLIENTS = "To run without the clients, add -e etcd_cluster_clients=[]."
 
 
 def _has_failed(result: ClientState) -> bool:
-    """Returns whether the client_files module has failed or was skipped for a client whose host is reachable."""
+    """Returns whether client_files.deliver has failed or was skipped for a client whose host is reachable."""
     return "installed" not in result and not result.get("unreachable")
 
 

@@ -152,7 +152,7 @@ def remaining_work_text(run: Run) -> str:
 
 
 def plan_without_moves(run: Run, membership: Membership) -> PlanData:
-    """Returns a plan that changes nothing, in the format of etcd_cluster_plan.
+    """Returns a plan that changes nothing, in the format of cluster_plan.
 
     `membership` has no members if none has started yet. The hosts of the group are then all members.
     """

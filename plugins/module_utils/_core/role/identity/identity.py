@@ -27,7 +27,7 @@ from ..run.state import Run
 from .host_history import group_evidence, history_file, host_cas, identify_group, recorded_inputs, unloaded_variables
 from .identity_advice import is_restore_unfinished, separation_advice
 
-# The result of etcd_cluster_info or etcd_cluster_plan, even if it failed.
+# The result of etcd_cluster_info or cluster_plan, even if it failed.
 Response = t.Mapping[str, t.Any]
 
 

@@ -10,8 +10,8 @@ import re
 import typing as t
 
 from ...config.architecture import architecture_environment
+from ...records.checks import PreflightOptions
 from ...records.desired import DirectoryData, FileData, PathData, RenameData
-from ...records.discovery import Data
 from ...service.jobs import STATE_DIR
 from ...tls.trust import TRUST_MARK
 from ..protection.marker import marker_path
@@ -237,13 +237,13 @@ def first_start_file(run: Run, variables: t.Mapping[str, t.Any]) -> FileData:
     return {"path": run.desired["first_start_file"], "content": "\n".join([*lines, ""]), **access}
 
 
-def preflight_options(run: Run) -> Data:
+def preflight_options(run: Run) -> PreflightOptions:
     """Returns the options of member_preflight, which tests the staged files with a temporary etcd."""
     options = run.options
     desired = run.desired
     parts = changed_parts(run)
     client_files = desired["tls_files"].get("client")
-    arguments: Data = {
+    arguments: PreflightOptions = {
         "program": desired["binary"],
         "user": options["system_user"],
         "group": options["system_group"],

@@ -13,7 +13,7 @@ from ...discovery.launch import normal_path
 from ...discovery.origins import DATA_DIRS
 from ...discovery.supervisors import SYSTEMD
 from ...options.variables import flag_settings, flags
-from ...records.desired import BackupOptions, Desired, DirectoryData, FileData, Mode, Network, Paths, Storage, Tls
+from ...records.desired import BackupOptions, Desired, DirectoryData, Mode, Network, Paths, Storage, Tls
 from ...records.discovery import Data
 from ...records.options import Options
 from ...service.jobs import KINDS, STATE_DIR
@@ -262,7 +262,7 @@ def _backup_options(options: Options, operation: ops.Operation, binary: str) -> 
 def discovery_query(
     parsed: t.Mapping[str, t.Any], needs_address: bool, entry_point: str, explicit: t.Container[str] = ()
 ) -> Data:
-    """Returns the options of member_discovery_info. Those that depend on invalid input are omitted."""
+    """Returns the arguments of host_discovery. Those that depend on invalid input are omitted."""
     if not {"config_dir", "data_dir", "peer_urls", "client_urls", "tls"} <= set(parsed):
         return {}
     desired = desired_state(parsed, ops.PLAN.name, check_mode=True)

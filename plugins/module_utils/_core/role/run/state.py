@@ -386,7 +386,7 @@ class Run:
 
     @cached_property
     def reachable(self) -> dict[str, Observed]:
-        """The result of etcd_host_info for each host that responded."""
+        """The result of host_info for each host that responded."""
         by_host = {host: self.of(host).maybe_observed for host in self.options_of}
         return {host: observed for host, observed in by_host.items() if observed}
 
@@ -397,7 +397,7 @@ class Run:
 
     @cached_property
     def hosts(self) -> list[HostData]:
-        """The reachable hosts in the form that etcd_cluster_plan takes."""
+        """The reachable hosts in the form that cluster_plan takes."""
         return [result["host"] for result in self.reachable.values()]
 
     @cached_property

@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 from ...config.environment import text_of
 from ...config.flags import flag_name
 from ...records.certificates import Ca, CertificatePlanData, HostCertificatesData
+from ...records.checks import CertificateOptions
 from ...records.cluster import MemberData
 from ...records.discovery import Data
 from ...records.hosts import HostData
@@ -24,7 +25,7 @@ from .signing import keeps_installed_cas, lacks_keys
 
 CA_BY_KIND = {"server": "ca", "peer": "peer-ca", "client": "ca"}
 _Urls = t.Literal["peer_urls", "client_urls"]
-# The result of etcd_ca_info and the certificate plan if the role does not manage TLS.
+# The result of ca_info and the certificate plan if the role does not manage TLS.
 NO_CA: Ca = {
     "exists": False, "stage": "", "trust_mark": "", "exposed": [], "problems": [], "access": {},
     "creation_problems": [], "usable": [],
@@ -37,7 +38,7 @@ NO_CERTIFICATES: CertificatePlanData = {
 
 
 def unreadable_cas(problem: str) -> Ca:
-    """Returns a substitute result of etcd_ca_info for a CA directory that this user may not read.
+    """Returns a substitute result of ca_info for a CA directory that this user may not read.
 
     With this result, the run signs nothing, as without a directory. It also creates no CA there.
     """
@@ -148,7 +149,7 @@ def _certificate_request(run: Run, kind: str) -> Data:
 
 
 def required_certificates(run: Run) -> list[t.Any]:
-    """Returns the requirements with which etcd_host_info compares the installed certificates."""
+    """Returns the requirements with which host_info compares the installed certificates."""
     if not run.desired["manages_tls"]:
         return []
     if run.desired["given_certificates"]:
@@ -203,14 +204,18 @@ def _usage_requirements(run: Run, kind: str) -> Data:
     return {"names": _url_hostnames(run, "client_urls")}
 
 
-def given_certificate_checks(run: Run) -> list[Data]:
+def _with_requirements(run: Run, kind: str, paths: t.Mapping[str, t.Any]) -> CertificateOptions:
+    return t.cast(CertificateOptions, {**paths, **_usage_requirements(run, kind)})
+
+
+def given_certificate_checks(run: Run) -> list[CertificateOptions]:
     """Returns the paths and requirements for verifying each certificate that the role's variables name."""
-    return [{**key_pair(run.options, kind), **_usage_requirements(run, kind)} for kind in CA_BY_KIND]
+    return [_with_requirements(run, kind, key_pair(run.options, kind)) for kind in CA_BY_KIND]
 
 
-def staged_certificate_checks(run: Run) -> list[Data]:
+def staged_certificate_checks(run: Run) -> list[CertificateOptions]:
     """Returns the final paths and the requirements of the certificates that the role installs on the host."""
-    return [{**_file_options(run, kind, with_ca=True), **_usage_requirements(run, kind)} for kind in CA_BY_KIND]
+    return [_with_requirements(run, kind, _file_options(run, kind, with_ca=True)) for kind in CA_BY_KIND]
 
 
 def _https_only(urls: t.Iterable[str]) -> list[str]:
@@ -242,7 +247,7 @@ def host_file_checks(run: Run) -> Data:
 
 
 def renewal_handshakes(run: Run) -> Data:
-    """Returns the options of etcd_served_certificate for `before` and `after` a renewal on a running member."""
+    """Returns the arguments of served_certificate for `before` and `after` a renewal on a running member."""
     # A host can reach every peer URL, but perhaps only its own client URLs.
     peer_urls = _connected_peer_urls(run)
     client_urls = _https_only(_current_urls(run, "client_urls"))

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ...._formats.raft.bootstrap_files import restored_cluster
-from ...options.converters import equivalent_restore_labels
-from ...state import peer_urls
-from ...state.model import hex_id
+from ..._core.options.converters import equivalent_restore_labels
+from ..._core.state import peer_urls
+from ..._core.state.model import hex_id
+from ..._formats.raft.bootstrap_files import restored_cluster
 
 
 def restore_token(
