@@ -60,7 +60,7 @@ def renewing(run, **plan):
 
 def stored(**fields):
     """What member_data reads from a member's directory."""
-    return {**default_result("member_data", {})["data"], **fields}
+    return {**default_result("member_data", "describe")["data"], **fields}
 
 
 def planned_disposal(fate, **fields):
@@ -70,7 +70,7 @@ def planned_disposal(fate, **fields):
 
 def restoring(entry_point="restore", root_login="current", **options):
     run = Run(entry_point, **options)
-    snapshot = {**default_result("etcd_backup", {})["snapshot"], "path": "/backups/monday.db", "size": 1000}
+    snapshot = {**default_result("etcd_backup", "stage_backup")["snapshot"], "path": "/backups/monday.db", "size": 1000}
     run.shared["snapshot"] = {"snapshot": snapshot, "time": "Monday", "key_count": 7, "root_login": root_login}
     run.shared["snapshot"].update(
         file=snapshot["path"], raft_index=8, database_size=968, notes="", host="", is_encrypted=False, replay=None
