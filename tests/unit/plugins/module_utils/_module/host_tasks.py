@@ -117,11 +117,17 @@ def fake_action(action_class, run_module, options, check_mode=False, tmpdir=None
     """Returns an action plugin whose host is this machine, and whose modules are run by `run_module`."""
     action = object.__new__(action_class)
     shell = SimpleNamespace(tmpdir=tmpdir and str(tmpdir), join_path=os.path.join)
+
+    def remove_tmp_path(path, **_options):
+        if path:
+            shutil.rmtree(path)
+        shell.tmpdir = None
+
     action._task = SimpleNamespace(args=json.loads(json.dumps(options, default=os.fspath)), check_mode=check_mode)
     action._connection = SimpleNamespace(_shell=shell, fetch_file=shutil.copyfile)
     action._execute_module = lambda module_args, **_options: run_module(check_mode=check_mode, **module_args).json
     action._transfer_file = shutil.copyfile
     action._fixup_perms2 = lambda *_paths, **_options: None
-    action._remove_tmp_path = lambda path, **_options: shutil.rmtree(Path(path))
+    action._remove_tmp_path = remove_tmp_path
     action.context = "module"
     return action
