@@ -67,20 +67,23 @@ def describe(*, path: str) -> DescribedSnapshot:
         return t.cast(DescribedSnapshot, {**describe_snapshot(snapshot), "warnings": record_warnings(snapshot)})
 
 
-def store_replay(*, path: str, directory: str, record: t.Mapping[str, t.Any], check_mode: bool = False) -> Outcome:
+def store_replay(
+    *, path: str, directory: str, record: t.Mapping[str, t.Any], is_temporary: bool = False, check_mode: bool = False
+) -> Outcome:
     """Copies the snapshot from a WAL replay to the backup directory, unless a backup there has its checksum.
 
-    `record` has fields of the snapshot's description, and its ReplayOrigin as `replay`. Raises Refused.
+    `record` has fields of the snapshot's description, and its ReplayOrigin as `replay`. A temporary file is linked
+    instead. Raises Refused.
     """
     with refusing_os_errors(path):
         if any(backup.record.sha256 == record["sha256"] for backup in catalog.all_backups(directory)):
             return {}
         if not check_mode:
-            _store(path, directory, dict(record))
+            _store(path, directory, dict(record), is_temporary)
     return {"changed": True, "diff": {"before": "", "after": f"the replayed snapshot in {directory}\n"}}
 
 
-def _store(source: str, directory: str, record: Result) -> None:
+def _store(source: str, directory: str, record: Result, may_link: bool) -> None:
     # The timer must be able to read the files, so they get the owner of the directory, or else that of the data.
     owner_reference = directory if os.path.isdir(directory) else os.path.dirname(source)
     replay = record.pop("replay")
@@ -89,7 +92,7 @@ def _store(source: str, directory: str, record: Result) -> None:
     with contextlib.suppress(FileExistsError):
         os.makedirs(os.path.dirname(directory.rstrip("/")), 0o755)
     with staging_file(directory, record["size"]) as staging:
-        copy_privately(source, staging)
+        copy_privately(source, staging, may_link)
         name = BackupName(record["taken_at"].replace(":", "-"))
         stored = store_snapshot(Snapshot(staging, **record), directory, extension, name, replay=replay)
     record_path = stored.path + SUFFIX

@@ -204,6 +204,7 @@ def save_calls(run: Run) -> list[Call[Result]]:
     call = Call(
         member_backups.store_replay,
         path=run.desired["snapshot_copy"],
+        is_temporary=True,
         directory=run.options["backup_host_dir"],
         record={**record, "replay": replayed["origin"]},
     )
