@@ -1,25 +1,25 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""host_cleanup, from its options to the remaining units and files."""
+"""host_cleanup, from its arguments to the remaining units and files."""
 
-import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.host_cleanup import clean_up
 
+from tests.integration.modules.driver import call_function
 from tests.support.trees import read_tree, write_tree
-from tests.unit.plugins.module_utils._module.host_tasks import in_both_modes, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import in_both_modes
 from tests.unit.plugins.module_utils._module.systemd import Systemd
 
 REMAINING = {"data/db": b"data", "used/other": b"other"}
 FILES = {**REMAINING, "etc/key": b"key", "used/key": b"key"}
 
 
-@pytest.mark.option("units", "paths", "if_empty", "kept", "check_mode")
 @in_both_modes
 def test_only_what_is_named_is_removed(tmp_path, monkeypatch, check_mode):
     write_tree(tmp_path, FILES)
     systemd = Systemd(monkeypatch, tmp_path, "kv", "other")
-    result = run_task(
-        "host_cleanup",
+    result = call_function(
+        clean_up,
         check_mode,
         units=["kv.service"],
         paths=[tmp_path / "etc/key", tmp_path / "used/key"],
@@ -34,4 +34,4 @@ def test_only_what_is_named_is_removed(tmp_path, monkeypatch, check_mode):
 
 
 def test_missing_path_is_no_change(tmp_path):
-    assert not run_task("host_cleanup", paths=[tmp_path / "missing"]).changed
+    assert not call_function(clean_up, paths=[tmp_path / "missing"]).changed

@@ -11,19 +11,19 @@ from unittest import mock
 
 import pytest
 import trustme
-from ansible_collections.quorum.etcd.plugins.module_utils._module import member_discovery_info
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import host_discovery
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.local_address import is_local
 
 
 @pytest.mark.parametrize(("host", "expected"), [("address.invalid", "10.0.0.1"), ("10.0.0.1", "10.0.0.9")])
 def test_the_address_comes_from_the_settings_or_else_the_certificate(tmp_path, monkeypatch, host, expected):
-    monkeypatch.setattr(member_discovery_info, "is_local", lambda _: True)
+    monkeypatch.setattr(host_discovery, "is_local", lambda _: True)
     settings, certificate = tmp_path / "etcd.env", tmp_path / "server.crt"
-    params = {"settings_file": settings, "certificate": certificate, "urls": {"listen-peer-urls": [f"http://{host}:1"]}}
-    assert member_discovery_info.find_address(params) is None
+    urls = {"listen-peer-urls": [f"http://{host}:1"]}
+    assert host_discovery.find_address(urls, str(settings), str(certificate)) is None
     settings.write_text('ETCD_LISTEN_PEER_URLS="http://10.0.0.1:1"\n')
     trustme.CA().issue_cert("10.0.0.9", "10.0.0.1", "n1").cert_chain_pems[0].write_to_path(certificate)
-    assert member_discovery_info.find_address(params) == expected
+    assert host_discovery.find_address(urls, str(settings), str(certificate)) == expected
 
 
 def test_an_address_is_local_unless_the_kernel_denies_it():

@@ -1,21 +1,23 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd_host_files, from its options to the files and the account."""
+"""host_files, from its arguments to the files and the account."""
 
 import base64
 import functools
 import os
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import host_files
 
+from tests.integration.modules.driver import call_function
 from tests.support.trees import read_tree, write_tree
-from tests.unit.plugins.module_utils._module.host_tasks import OWNER, fake_commands, in_both_modes, mode_of, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import OWNER, fake_commands, in_both_modes, mode_of
 
 SECRET = "secret-4711"
 ACCOUNT = {"user": "no-such-user", "group": "no-such-group", "home": "/var/lib/kv"}
 
-run = functools.partial(run_task, "etcd_host_files")
+run = functools.partial(call_function, host_files.ensure)
 
 
 @pytest.fixture(autouse=True)
@@ -25,7 +27,6 @@ def commands(monkeypatch):
     return found
 
 
-@pytest.mark.option("files", "secrets")
 def test_each_kind_of_content_is_written_once_with_its_mode(tmp_path):
     files = [
         {"path": tmp_path / "settings", "content": "text\n", **OWNER},
@@ -46,7 +47,6 @@ def test_file_gets_its_owner_and_group(tmp_path, monkeypatch):
     assert set(owners) == {(1001, 1002)}
 
 
-@pytest.mark.option("directories")
 @pytest.mark.parametrize(("options", "remaining"), [({}, ["listed", "other"]), ({"exclusive": True}, ["listed"])])
 def test_only_an_exclusive_directory_loses_other_files(tmp_path, options, remaining):
     write_tree(tmp_path, {"pki/other": b""})
@@ -56,7 +56,6 @@ def test_only_an_exclusive_directory_loses_other_files(tmp_path, options, remain
     assert (sorted(os.listdir(pki)), mode_of(pki)) == (remaining, 0o750)
 
 
-@pytest.mark.option("renames", "check_mode")
 @in_both_modes
 def test_source_replaces_the_file_unless_in_check_mode(tmp_path, check_mode):
     before = {"unpacked": b"new", "etcd": b"old"}
@@ -65,7 +64,6 @@ def test_source_replaces_the_file_unless_in_check_mode(tmp_path, check_mode):
     assert read_tree(tmp_path) == (before if check_mode else {"etcd": b"new"})
 
 
-@pytest.mark.option("account")
 def test_missing_account_is_created_unless_in_check_mode(commands):
     assert (run(account=ACCOUNT, check_mode=True).changed, commands) == (True, [])
     assert run(account=ACCOUNT).changed
@@ -85,3 +83,10 @@ def test_invalid_file_changes_nothing(tmp_path, commands, file, secret_name):
     secrets = {str(tmp_path / secret_name): SECRET} if secret_name else {}
     assert not run(files=[{"path": tmp_path / "file", **OWNER, **file}], secrets=secrets, account=ACCOUNT).ok
     assert (os.listdir(tmp_path), commands) == ([], [])
+
+
+def test_unusable_path_fails_before_the_account_is_created(tmp_path, commands):
+    (tmp_path / "directory").mkdir()
+    files = [{"path": tmp_path / name, "content": "", **OWNER} for name in ("file", "directory")]
+    assert str(tmp_path / "directory") in run(files=files, account=ACCOUNT).message
+    assert (os.listdir(tmp_path), commands) == (["directory"], [])

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""member_change, from its options to a member's files and its unit."""
+"""member_change, from its arguments to a member's files and its unit."""
 
 import json
 import os
@@ -10,16 +10,18 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import take
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import WAL_NAME, new_wal
-from ansible_collections.quorum.etcd.plugins.module_utils._module import (
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import (
     etcd_certificate_check,
-    etcd_served_certificate,
+    member_change,
     member_preflight,
+    served_certificate,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import activation
 
+from tests.integration.modules.driver import call_function
 from tests.support.trees import read_tree, write_tree
-from tests.unit.plugins.module_utils._module.host_tasks import OWNER, fake_function, in_both_modes, mode_of, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import OWNER, fake_function, in_both_modes, mode_of
 from tests.unit.plugins.module_utils._module.systemd import Systemd
 from tests.unit.plugins.module_utils._operations.lease.test_lease_file import ME
 
@@ -46,15 +48,16 @@ class Member:
     def files(self, contents):
         return [{"path": self.etc / name, "content": content.decode(), **OWNER} for name, content in contents.items()]
 
-    def change(self, state, **options):
-        return run_task("member_change", record=self.root / "change.json", service="kv", state=state, **options)
+    def change(self, function, run_id="", wait_timeout=120, **options):
+        access = {"record": self.root / "change.json", "service": "kv", "run_id": run_id, "wait_timeout": wait_timeout}
+        return call_function(function, change=access, **options)
 
     def stage(self, contents=NEW, **options):
         paths = {"program": self.etc / "etcd", "settings_file": self.etc / "etcd.env", "data_dir": self.root / "data"}
-        return self.change("staged", **{**paths, "files": self.files(contents), **options})
+        return self.change(member_change.stage, **{**paths, "files": self.files(contents), **options})
 
     def start(self, **options):
-        return self.change("started", listen_urls=LISTEN_URLS, **{"restart": "if_changed", **options})
+        return self.change(member_change.start, listen_urls=LISTEN_URLS, **{"restart": "if_changed", **options})
 
 
 @pytest.fixture
@@ -62,17 +65,15 @@ def member(monkeypatch, tmp_path):
     return Member(monkeypatch, tmp_path)
 
 
-@pytest.mark.option("state", "record", "service", "files")
 def test_files_are_staged_started_and_committed(member):
     assert (member.stage().changed, member.live, member.systemd.restarted) == (True, OLD, [])
     assert (member.start().changed, member.live, member.systemd.restarted) == (True, NEW, ["kv"])
     assert (member.root / "change.json").exists()
-    assert not member.change("committed")["pending"]
+    assert not member.change(member_change.commit)["pending"]
     assert read_tree(member.etc) == NEW
     assert not member.stage().changed
 
 
-@pytest.mark.option("program", "settings_file", "data_dir")
 def test_record_has_the_paths_that_a_rollback_needs(member):
     member.stage()
     record = json.loads((member.root / "change.json").read_text())
@@ -80,7 +81,6 @@ def test_record_has_the_paths_that_a_rollback_needs(member):
     assert [record[name] for name in ("program", "settings_file", "data_dir")] == list(map(str, expected))
 
 
-@pytest.mark.option("secrets", "renames", "directories")
 def test_secrets_binaries_and_permissions_change_only_at_the_start(member):
     write_tree(member.root, {"unpacked": b"binary"})
     data = member.root / "data"
@@ -96,26 +96,27 @@ def test_secrets_binaries_and_permissions_change_only_at_the_start(member):
     assert (member.live, mode_of(data)) == ({**OLD, "key": b"secret-4711", "etcd": b"binary"}, 0o700)
 
 
-@pytest.mark.option("check_mode")
-@pytest.mark.parametrize("state", ["activated", "started", "committed", "rolled_back", "absent"])
-def test_check_mode_changes_nothing(member, state):
+@pytest.mark.parametrize("name", ["activate", "start", "commit", "roll_back", "resolve"])
+def test_check_mode_changes_nothing(member, name):
     assert member.stage(check_mode=True).changed
     assert read_tree(member.etc) == OLD
     member.stage()
     before = read_tree(member.root)
-    options = {"listen_urls": LISTEN_URLS, "restart": "always", "cause": "a test", "live_files": member.files(NEW)}
-    assert member.change(state, check_mode=True, **options).changed
+    options = {
+        "start": {"listen_urls": LISTEN_URLS, "restart": "always", "live_files": member.files(NEW)},
+        "commit": {"live_files": member.files(NEW)},
+        "roll_back": {"cause": "a test"},
+    }
+    assert member.change(getattr(member_change, name), check_mode=True, **options.get(name, {})).changed
     assert (read_tree(member.root), member.systemd.restarted) == (before, [])
 
 
-@pytest.mark.parametrize(
-    ("state", "is_running", "changed"),
-    [("started", False, True), ("started", True, False), ("committed", False, False)],
-)
-def test_check_mode_predicts_the_start_of_a_stopped_member(member, state, is_running, changed):
+@pytest.mark.parametrize("is_running", [False, True])
+def test_check_mode_predicts_the_start_of_a_stopped_member(member, is_running):
     if not is_running:
         member.systemd.active.clear()
-    assert member.change(state, listen_urls=LISTEN_URLS, check_mode=True).changed is changed
+    assert member.start(check_mode=True).changed is not is_running
+    assert not member.change(member_change.commit, check_mode=True).changed
 
 
 def test_only_what_differs_from_the_live_files_is_staged(member):
@@ -135,60 +136,55 @@ def test_failed_preflight_in_check_mode_keeps_the_staged_files(member, monkeypat
     member.stage()
     before = read_tree(member.root)
     assert not member.stage(preflight={"service": "kv"}, check_mode=True).ok
-    assert (read_tree(member.root), preflights[0].params["staged"]) == (before, {})
+    assert (read_tree(member.root), preflights[0].staged) == (before, {})
 
 
-@pytest.mark.option("restart")
 @pytest.mark.parametrize(
-    ("restart", "contents", "live", "restarted"),
+    ("options", "contents", "live", "restarted"),
     [
-        (None, NEW, OLD, []),
-        ("if_changed", OLD, OLD, []),
-        ("if_changed", NEW, NEW, ["kv"]),
-        ("always", OLD, OLD, ["kv"]),
+        ({}, NEW, OLD, []),
+        ({"restart": "if_changed"}, OLD, OLD, []),
+        ({"restart": "if_changed"}, NEW, NEW, ["kv"]),
+        ({"restart": "always"}, OLD, OLD, ["kv"]),
     ],
 )
-def test_running_member_is_restarted_only_on_request(member, restart, contents, live, restarted):
+def test_running_member_is_restarted_only_on_request(member, options, contents, live, restarted):
     member.stage(contents)
-    assert member.start(restart=restart).changed is bool(restarted)
+    assert member.change(member_change.start, listen_urls=LISTEN_URLS, **options).changed is bool(restarted)
     assert (member.live, member.systemd.restarted) == (live, restarted)
 
 
-@pytest.mark.option("only")
-@pytest.mark.parametrize("state", ["activated", "committed"])
-def test_only_the_named_files_become_live(member, state):
+@pytest.mark.parametrize("function", [member_change.activate, member_change.commit])
+def test_only_the_named_files_become_live(member, function):
     member.stage()
-    assert member.change(state, only=[member.etc / "ca.crt"]).changed
+    assert member.change(function, only=[member.etc / "ca.crt"]).changed
     assert (member.live, member.systemd.restarted) == ({**OLD, "ca.crt": b"new"}, [])
 
 
 def test_abandoned_change_leaves_nothing(member):
     member.stage()
-    member.change("activated")
-    assert member.change("absent").changed
+    member.change(member_change.activate)
+    assert member.change(member_change.resolve).changed
     assert read_tree(member.etc) == OLD
 
 
-@pytest.mark.option("cause", "wait_timeout")
 def test_rollback_restarts_the_member_with_its_previous_files(member):
     member.stage()
     member.start()
-    result = member.change("rolled_back", cause="the cause", wait_timeout=9)
+    result = member.change(member_change.roll_back, cause="the cause", wait_timeout=9)
     assert (result.error, "the cause" in result.message) == ("rolled_back", True)
     assert (read_tree(member.etc), member.systemd.restarted, member.systemd.timeouts[-1]) == (OLD, ["kv", "kv"], 9)
 
 
-@pytest.mark.option("peer_urls")
 @pytest.mark.parametrize(("port", "code"), [(2380, "rolled_back"), (2381, "rollback_unsafe")])
 def test_peer_url_is_rolled_back_only_while_the_cluster_has_the_previous_one(member, monkeypatch, port, code):
     monkeypatch.setattr(activation.Activation, "_verify_settings", lambda _activation: None)
     write_tree(member.etc, {"etcd.env": b"ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:2380"})
     member.stage({"etcd.env": b"ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:2381"})
     member.start(peer_urls=[f"http://127.0.0.1:{port}"])
-    assert member.change("rolled_back", cause="a test").error == code
+    assert member.change(member_change.roll_back, cause="a test").error == code
 
 
-@pytest.mark.option("listen_urls")
 def test_start_ends_once_the_member_listens(member, monkeypatch):
     fake_function(monkeypatch, activation, "run_job", activation.NotReady("restart_failed", "it awaits its peers"))
     probes = fake_function(monkeypatch, activation, "_listens", True)
@@ -197,25 +193,22 @@ def test_start_ends_once_the_member_listens(member, monkeypatch):
     assert [probe.url for probe in probes] == LISTEN_URLS
 
 
-@pytest.mark.option("live_files")
 def test_live_files_are_written_without_a_restart(member):
-    assert member.change("committed", live_files=member.files(NEW)).changed
+    assert member.change(member_change.commit, live_files=member.files(NEW)).changed
     assert (read_tree(member.etc), member.systemd.restarted) == (NEW, [])
 
 
-@pytest.mark.option("history")
 def test_history_gets_the_cluster_id_of_the_data(member, monkeypatch):
     write_tree(member.root, {f"wal/{WAL_NAME}": new_wal(1, 7), "data/member/snap/db": b"data"})
     path = member.root / "state/history.json"
     directories = {"data_dir": member.root / "data", "wal_dir": member.root / "wal"}
     # The file belongs to root.
     monkeypatch.setattr(os, "chown", lambda *_arguments: None)
-    member.change("committed", history={"path": path, "record": {"replaced_ids": ["6", "7"]}, **directories})
+    member.change(member_change.commit, history={"path": path, "record": {"replaced_ids": ["6", "7"]}, **directories})
     history = json.loads(path.read_text())
     assert (history["cluster_id"], history["replaced_ids"]) == ("7", ["6"])
 
 
-@pytest.mark.option("obsolete")
 @in_both_modes
 def test_obsolete_paths_are_deleted_neither_recursively_nor_through_links(tmp_path, member, check_mode):
     write_tree(tmp_path, {"emptied/key": b"", "used/key": b""})
@@ -226,7 +219,6 @@ def test_obsolete_paths_are_deleted_neither_recursively_nor_through_links(tmp_pa
     assert (tmp_path / "link/key").exists()
 
 
-@pytest.mark.option("run_id")
 @pytest.mark.parametrize(("run_id", "code", "live"), [(ME.run_id, None, NEW), ("killed", "lease_lost", OLD)])
 def test_only_the_holder_of_the_lease_changes_files(member, monkeypatch, run_id, code, live):
     monkeypatch.setattr(lease_file, "DIRECTORY", str(member.root / "leases"))
@@ -235,10 +227,9 @@ def test_only_the_holder_of_the_lease_changes_files(member, monkeypatch, run_id,
     assert (member.start(run_id=run_id).refusal, member.live) == (code, live)
 
 
-@pytest.mark.option("preflight", "always_test")
 @pytest.mark.parametrize(
     ("contents", "always_test", "code"),
-    [(NEW, None, "preflight_failed"), (OLD, None, None), (OLD, True, "preflight_failed")],
+    [(NEW, False, "preflight_failed"), (OLD, False, None), (OLD, True, "preflight_failed")],
 )
 def test_files_that_fail_the_preflight_do_not_stay_staged(member, monkeypatch, contents, always_test, code):
     fake_function(monkeypatch, member_preflight, "preflight", FAILURE)
@@ -246,7 +237,6 @@ def test_files_that_fail_the_preflight_do_not_stay_staged(member, monkeypatch, c
     assert read_tree(member.etc) == OLD
 
 
-@pytest.mark.option("certificates")
 def test_checks_get_the_staged_files(member, monkeypatch):
     checks = fake_function(monkeypatch, etcd_certificate_check, "check_files")
     preflights = fake_function(monkeypatch, member_preflight, "preflight", {"warnings": ["a warning"]})
@@ -254,15 +244,14 @@ def test_checks_get_the_staged_files(member, monkeypatch):
     result = member.stage(certificates=[certificate], preflight={"service": "kv"})
     (checked,) = checks[0].certificates
     assert (checked["key"], checked["ca_cert"]) == ("/pki/peer.key", str(member.etc / ".ca.crt.staged"))
-    assert (preflights[0].params["staged"], result.warnings) == (result["staged"], "a warning")
+    assert (preflights[0].staged, result.warnings) == (result["staged"], "a warning")
 
 
-@pytest.mark.option("handshakes")
 def test_change_is_not_committed_after_a_failed_handshake(member, monkeypatch):
-    checks = fake_function(monkeypatch, etcd_served_certificate, "verify_served_certificates", FAILURE)
+    checks = fake_function(monkeypatch, served_certificate, "verify_served_certificates", FAILURE)
     member.stage()
     member.start()
-    assert not member.change("committed", handshakes={"certificates": [], "listen_urls": LISTEN_URLS}).ok
-    assert checks[0].params["listen_urls"] == LISTEN_URLS
-    member.change("rolled_back", cause="a test")
+    assert not member.change(member_change.commit, handshakes={"certificates": [], "listen_urls": LISTEN_URLS}).ok
+    assert checks[0].listen_urls == LISTEN_URLS
+    member.change(member_change.roll_back, cause="a test")
     assert read_tree(member.etc) == OLD

@@ -1,19 +1,20 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd_recovery_plan, from the consents in its options to the plan. No member responds."""
+"""recovery_plan, from the consents in its arguments to the plan. No member responds."""
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_recovery_plan
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import recovery_plan
 
+from tests.integration.modules.driver import call_function
 from tests.support.accepted_codes import all_codes_but
-from tests.unit.plugins.module_utils._module.host_tasks import ENDPOINTS, fake_cluster, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import ENDPOINTS, fake_cluster
 
 
 @pytest.fixture(autouse=True)
 def _silent_cluster(monkeypatch):
-    fake_cluster(monkeypatch, etcd_recovery_plan).is_silent = True
+    fake_cluster(monkeypatch, recovery_plan).is_silent = True
 
 
 def members(size):
@@ -35,7 +36,7 @@ def intact(number, size, last_index=100):
 
 def plan(hosts, **options):
     """Returns the code of the refusal, or the action."""
-    result = run_task("etcd_recovery_plan", endpoints=ENDPOINTS, hosts=hosts, **options)
+    result = call_function(recovery_plan.plan_recovery, connection={"endpoints": ENDPOINTS}, hosts=hosts, **options)
     return result.refusal or result["action"]
 
 

@@ -1,22 +1,21 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""root_password_reset, from its options to root's password."""
+"""root_password_reset, from its arguments to root's password."""
 
 from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import PasswordCheck
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._module import root_password_reset
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import root_password_reset
 
-from tests.support.trees import read_tree, write_tree
+from tests.integration.modules.driver import call_function
 from tests.unit.plugins.module_utils._module.host_tasks import (
     ENDPOINTS,
     fake_cluster,
     fake_function,
     in_both_modes,
-    run_task,
 )
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedEndpoint
 
@@ -40,10 +39,9 @@ def cluster(monkeypatch):
 
 def reset(**options):
     usual = {"endpoints": ENDPOINTS, "ca_cert": "/pki/ca.crt", "identity": IDENTITY, "cluster_id": "c1"}
-    return run_task("root_password_reset", root_password=NEW, **{**usual, **options})
+    return call_function(root_password_reset.reset, root_password=NEW, **{**usual, **options})
 
 
-@pytest.mark.option("root_password", "check_mode")
 @in_both_modes
 def test_only_root_gets_the_password(cluster, check_mode):
     assert reset(check_mode=check_mode).changed
@@ -51,12 +49,10 @@ def test_only_root_gets_the_password(cluster, check_mode):
     assert reset(check_mode=check_mode).changed is check_mode
 
 
-@pytest.mark.option("cluster_id")
 def test_another_cluster_keeps_its_password(cluster):
     assert (reset(cluster_id="c2").refusal, cluster.users["root"]) == ("cluster_id_mismatch", LOST)
 
 
-@pytest.mark.option("endpoints", "ca_cert", "identity", "request_timeout")
 def test_connection_has_the_identity_instead_of_a_login(cluster, monkeypatch):
     connect = root_password_reset.EndpointPool
     seen = []
@@ -73,14 +69,7 @@ def test_connection_has_the_identity_instead_of_a_login(cluster, monkeypatch):
     assert (connection.username, connection.validate_certs) == (None, True)
 
 
-@pytest.mark.option("wait_timeout")
 def test_wait_for_quorum_has_its_own_timeout(cluster, monkeypatch):
     resets = fake_function(monkeypatch, root_password_reset, "reset_root_password", EtcdError("timeout", "no response"))
     assert reset(wait_timeout=9).error == "timeout"
     assert [call.wait_timeout for call in resets] == [9]
-
-
-def test_uploaded_options_are_deleted(cluster, tmp_path):
-    write_tree(tmp_path, {"AnsiballZ_root_password_reset.py": IDENTITY.encode(), "other": b""})
-    reset(_ansible_tmpdir=tmp_path)
-    assert read_tree(tmp_path) == {"other": b""}

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A fake systemd for the modules that control units."""
+"""A fake systemd for the functions that control units."""
 
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import dependents
 
