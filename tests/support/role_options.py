@@ -41,7 +41,7 @@ PLAY_VARIABLES = {
 """The magic variables and facts that Ansible would supply in a real run."""
 ENTRY_POINTS = {"etcd_cluster_upgrade_to": "upgrade", "etcd_cluster_downgrade_to": "downgrade"}
 """The entry points that a variable selects."""
-RUN_MODULE = "ansible_collections.quorum.etcd.plugins.plugin_utils._target.Target.run"
+TARGET = "ansible_collections.quorum.etcd.plugins.plugin_utils._target.Target"
 
 
 class Role:
@@ -79,7 +79,9 @@ class Role:
         task.get_search_path = lambda: [str(ROLE)]
         templar = Templar(loader=self._loader, variables=task_vars)
         action = action_loader.get("quorum.etcd.role_options", task, mock.Mock(), None, self._loader, templar, None)
-        with mock.patch(RUN_MODULE, return_value={"address": None}):
+        with mock.patch.multiple(
+            TARGET, call=mock.Mock(return_value=[{"address": None}]), run=mock.Mock(return_value={})
+        ):
             return action.run(task_vars=task_vars)
 
 

@@ -18,38 +18,50 @@ from tools.mutation.arguments.tracing import Argument
 from tools.mutation.arguments.trials import NEVER_SET, NOT_CHECKED, NOT_REACHED, Trial
 
 STEPS = """
-from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call
+from ansible_collections.quorum.etcd.plugins.plugin_utils._call import Call
+
+def tool(**args):
+    return {}
 
 def _call(**args):
-    return Call("tool", {"shared": 1, **args})
+    return Call(tool, shared=1, **args)
 
 def first(is_rare=False):
-    args = {"checked": 1, "unset": None, **({"rare": 1} if is_rare else {})}
+    args = {"checked": 1, "unset": None, "empty": "", **({"rare": 1} if is_rare else {})}
     return _call(**args)
 
 def second():
     return _call(own=2)
 
 def replaced():
-    return second()._replace(args={"late": 3})
+    return second().with_args(late=3)
+
+def module(step):
+    return step.module("ansible.builtin.apt", {"name": "etcd", "state": "present"}, required=False)
 
 def unused():
     return _call()
 """
 TESTS = """
-from types import SimpleNamespace
+from unittest import mock
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Step
 from steps import sample
 
 def sent(call):
-    return Step._arguments(SimpleNamespace(task=SimpleNamespace(module_defaults=[])), call)
+    return call.request(may_write=True)["args"]
 
 def test_first():
-    assert sent(sample.first()) == {"shared": 1, "checked": 1}
+    assert {"shared": 1, "checked": 1}.items() <= sent(sample.first()).items()
 
 def test_others():
     assert sent(sample.second())["own"] == 2
-    assert "own" not in sent(sample.replaced())
+    assert {"shared": 1, "own": 2}.items() <= sent(sample.replaced()).items()
+
+def test_module():
+    step = mock.MagicMock()
+    step.module = lambda *args, **options: Step.module(step, *args, **options)
+    sample.module(step)
+    assert step._target().run.call_args.args[1]["name"] == "etcd"
 """
 
 
@@ -70,10 +82,12 @@ def test_each_kind_of_gap_is_listed_for_its_own_call(tmp_path):
     done = search(tmp_path, TESTS)
     gaps = dict(line.split(": ")[1:] for line in done.stdout.splitlines() if line.startswith("sample.py:"))
     assert gaps == {
-        "sample.first tool rare": NEVER_SET,
-        "sample.first tool unset": NEVER_SET,
-        "sample.second tool shared": NOT_CHECKED,
-        "sample.replaced tool late": NOT_CHECKED,
+        "sample.first sample.tool rare": NEVER_SET,
+        "sample.first sample.tool unset": NEVER_SET,
+        "sample.first sample.tool empty": NEVER_SET,
+        "sample.second sample.tool shared": NOT_CHECKED,
+        "sample.replaced sample.tool late": NOT_CHECKED,
+        "sample.module apt state": NOT_CHECKED,
         "sample.unused": NOT_REACHED,
     }
     assert done.returncode == 1

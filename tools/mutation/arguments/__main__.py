@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Drops each argument of each module call in the role's steps, and lists those that no test notices."""
+"""Drops each argument of each call in the role's steps, and lists those that no test notices."""
 
 from __future__ import annotations
 
@@ -12,7 +12,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._call import Call
+from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Step
 
 from ..planting import ROOT, STEP_TESTS, NoVerdict
 from ..step_faults import DIRECTORY
@@ -52,7 +53,7 @@ def report(trials: Sequence[Trial], reasons: Mapping[str, str], is_complete: boo
     print(f"{len(trials)} arguments, {len(unnoticed)} unnoticed, {len(unexplained)} of them without a reason")
     stale = set(reasons) - {trial.argument.label for trial in accepted} if is_complete else set()
     for label in sorted(stale):
-        print(f"error: {label!r} is not always None: delete it from reasons.py", file=sys.stderr)
+        print(f"error: {label!r} is not always unset: delete it from reasons.py", file=sys.stderr)
     if unexplained:
         print(f"error: assert these arguments in {STEP_TESTS}/arguments", file=sys.stderr)
     return 1 if unexplained or stale else 0

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the module calls in the source of the steps, so that a call or argument that no test reaches is known too."""
+"""Finds the calls in the source of the steps, so that a call or argument that no test reaches is known too."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-_BUILDERS = ("Call", "step.etcd", "step.command", "step.query", "step.remove", "step.free_bytes")
-# These parameters of Call and of Step's methods are not sent to the module.
+_BUILDERS = ("Call", "step.module", "step.command", "step.query", "step.remove", "step.free_bytes")
+# These parameters of Call and of Step's methods are not sent to the function or module.
 _OWN_PARAMETERS = {
-    "Call": {"module", "args", "check_mode", "required", "host"},
+    "step.module": {"name", "args", "check_mode", "required", "host"},
     "step.command": {"changes", "required"},
     "step.query": {"required"},
 }
@@ -21,7 +21,7 @@ _OWN_PARAMETERS = {
 
 @dataclass(frozen=True, order=True)
 class Site:
-    """An expression that builds a module call. Its file and its end identify it in a stack frame."""
+    """An expression that builds a call of a function or module. Its file and its end identify it in a stack frame."""
 
     file: str
     line: int
@@ -34,7 +34,7 @@ class Site:
 
 
 def find_sites(directory: Path) -> list[Site]:
-    """Returns the expressions that build module calls in the Python files of the directory."""
+    """Returns the expressions that build calls in the Python files of the directory."""
     functions = {}
     for path in sorted(directory.glob("*.py")):
         tree = ast.parse(path.read_text(encoding="utf-8"))
@@ -65,9 +65,9 @@ def _imported_functions(tree: ast.Module) -> dict[str, str]:
 def _sites_in(
     name: str, function: ast.FunctionDef, imported: Mapping[str, str], builders: Mapping[str, set[str]]
 ) -> Iterator[Site]:
-    """Yields the expressions in a function that build a module call or replace its arguments.
+    """Yields the expressions in a function that build a call or replace its arguments.
 
-    `builders` maps each function that builds a call to its parameters that are not sent to the module.
+    `builders` maps each function that builds a call to its parameters that are not sent.
     """
     stem = name.partition(".")[0]
     for node in ast.walk(function):
@@ -75,14 +75,11 @@ def _sites_in(
             continue
         callee = ast.unparse(node.func)
         builder = next((full for full in (imported.get(callee, callee), f"{stem}.{callee}") if full in builders), "")
-        dictionaries = [keyword.value for keyword in node.keywords if keyword.arg in (None, "args")]
-        if builder:
-            written = {keyword.arg for keyword in node.keywords if keyword.arg} - builders[builder]
-        elif callee.endswith("._replace") and any(keyword.arg == "args" for keyword in node.keywords):
-            written = set()
-        else:
+        if not (builder or callee.endswith(".with_args")):
             continue
-        if builder == "Call":
+        written = {keyword.arg for keyword in node.keywords if keyword.arg} - builders.get(builder, set())
+        dictionaries = [keyword.value for keyword in node.keywords if keyword.arg is None]
+        if builder == "step.module":
             dictionaries += node.args[1:2]
         for dictionary in dictionaries:
             written.update(_literal_keys(dictionary, function))

@@ -22,16 +22,16 @@ from .sites import Site, find_sites
 
 @dataclass(frozen=True, order=True)
 class Argument:
-    """One argument of the calls that a site builds. A site that no test reaches has neither a module nor a name."""
+    """One argument of the calls that a site builds. A site that no test reaches has neither a callee nor a name."""
 
     site: Site
-    module: str = ""
+    callee: str = ""
     name: str = ""
 
     @property
     def label(self) -> str:
-        """The argument's identifier, without a line number, as in `backup.take etcd_backup recipients`."""
-        return f"{self.site.function} {self.module} {self.name}".strip()
+        """The argument's identifier, without a line number, as in `backup.store etcd_backup.stage_backup wal_dir`."""
+        return f"{self.site.function} {self.callee} {self.name}".strip()
 
 
 class _TracedArguments(dict):  # type: ignore[type-arg]
@@ -40,7 +40,7 @@ class _TracedArguments(dict):  # type: ignore[type-arg]
     def __init__(self, arguments: Mapping[str, Any], chain: Sequence[Site], earlier: Sequence[Site] = ()) -> None:
         super().__init__(arguments)
         self.chain = chain
-        # The sites of the original call, if `_replace` has replaced its arguments.
+        # The sites of the original call, if `with_args` has changed its arguments.
         self.earlier = earlier
 
 
@@ -52,7 +52,7 @@ def _expression_end(code: CodeType, offset: int) -> tuple[Path, tuple[int | None
 
 
 class Tracer:
-    """A recorder of the module arguments that each test sends, which can also withhold one argument.
+    """A recorder of the arguments that each test sends, which can also withhold one argument.
 
     Set `test` to the running test, and `dropped` to the argument to withhold.
     """
@@ -74,25 +74,33 @@ class Tracer:
 
     @contextmanager
     def installed(self, call_class: Any, step_class: Any) -> Iterator[None]:
-        """Traces each call from its construction to the method that gives the module its arguments."""
-        construct = call_class.__new__
-        replace = call_class._replace
-        arguments_of = step_class._arguments
+        """Traces each call of a function from its construction to its request, and each call of a module."""
+        initialize = call_class.__init__
+        with_args = call_class.with_args
+        request_of = call_class.request
+        run_module = step_class.module
 
-        def traced_construct(cls: Any, module: str, args: Mapping[str, Any], *more: Any, **fields: Any) -> Any:
-            return construct(cls, module, _TracedArguments(args, self._sites_on_stack()), *more, **fields)
+        def traced_initialize(call: Any, /, *positional: Any, **args: Any) -> None:
+            initialize(call, *positional, **args)
+            call.args = _TracedArguments(call.args, self._sites_on_stack())
 
-        def traced_replace(call: Any, **fields: Any) -> Any:
-            if "args" in fields:
-                earlier = [*call.args.chain, *call.args.earlier]
-                fields["args"] = _TracedArguments(fields["args"], self._sites_on_stack(), earlier)
-            return replace(call, **fields)
+        def traced_with_args(call: Any, /, **args: Any) -> Any:
+            changed = with_args(call, **args)
+            earlier = [*call.args.chain, *call.args.earlier]
+            changed.args = _TracedArguments(changed.args, self._sites_on_stack(), earlier)
+            return changed
 
-        def traced_arguments(step: Any, call: Any) -> Any:
-            return arguments_of(step, replace(call, args=self._record_and_drop(call.module, call.args)))
+        def traced_request(call: Any, may_write: bool) -> Any:
+            return {**request_of(call, may_write), "args": self._record_and_drop(call.name, call.args)}
 
-        call_patch = mock.patch.multiple(call_class, __new__=traced_construct, _replace=traced_replace)
-        with call_patch, mock.patch.object(step_class, "_arguments", traced_arguments):
+        def traced_module(step: Any, name: str, args: Mapping[str, Any], *more: Any, **options: Any) -> Any:
+            sent = self._record_and_drop(name.rpartition(".")[2], _TracedArguments(args, self._sites_on_stack()))
+            return run_module(step, name, sent, *more, **options)
+
+        call_patch = mock.patch.multiple(
+            call_class, __init__=traced_initialize, with_args=traced_with_args, request=traced_request
+        )
+        with call_patch, mock.patch.object(step_class, "module", traced_module):
             yield
 
     def _sites_on_stack(self) -> list[Site]:
@@ -111,7 +119,7 @@ class Tracer:
             frame = frame.f_back
         return chain
 
-    def _record_and_drop(self, module: str, arguments: _TracedArguments) -> dict[str, Any]:
+    def _record_and_drop(self, callee: str, arguments: _TracedArguments) -> dict[str, Any]:
         """Records the arguments, and returns them without the dropped one."""
         sent = dict(arguments)
         if not arguments.chain:
@@ -119,9 +127,10 @@ class Tracer:
         self._reached.update(arguments.chain, arguments.earlier)
         site = arguments.chain[-1]
         for name in {*arguments, *site.written}:
-            argument = Argument(site, module.rpartition(".")[2], name)
+            argument = Argument(site, callee, name)
             tests = self._senders[argument]
-            if arguments.get(name) is not None:
+            # The functions take "" for a text that is not set.
+            if arguments.get(name) not in (None, ""):
                 tests.add(self.test)
             if argument == self.dropped:
                 sent.pop(name, None)

@@ -32,7 +32,7 @@ class Trial:
 
 
 class Trials:
-    """A pytest plugin that drops each module argument in turn, and records whether a test fails.
+    """A pytest plugin that drops each argument in turn, and records whether a test fails.
 
     `words`, if not empty, selects the arguments by label. If `error` is set, the results are invalid.
     """

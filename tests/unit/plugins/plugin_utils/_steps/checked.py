@@ -27,7 +27,7 @@ TOLERATED = {
     # They report what they cannot read, or a later task does.
     **dict.fromkeys(("reports.query", "reports.compare", "uninstall.query", "identity.verify", SUMMARY), (INFO,)),
     "reports.try_handshakes": ("served_certificate",),
-    "diagnosis.status": (*("member_data", "member_replay", "cluster_plan", "etcd_data_dir_info", "recovery_plan"),),
+    "diagnosis.status": ("member_data", "member_logs", "cluster_plan", "etcd_data_dir_info", "recovery_plan"),
     "diagnosis.check": ("cluster_plan", "member_data"),
     "drift.compare_host": (INSPECTION, "probes read_file"),
     **dict.fromkeys(
@@ -36,7 +36,7 @@ TOLERATED = {
     ),
     "hosts.select_address": ("getent",),
     # Another host has the WAL too.
-    "restore_keys.list_deletions": ("member_replay",),
+    "restore_keys.list_deletions": ("member_replay_search",),
     # Only a failed connection matters.
     "controller.check": ("ping",),
     # Data that cannot be compared is kept.
@@ -49,7 +49,7 @@ TOLERATED = {
     "protections.record_encryption": ("host_files",),
     # They try again.
     "replay.apply": ("member_replay", "member_backups describe", INFO),
-    "restore_keys.plan": ("member_replay", INFO),
+    "restore_keys.plan": ("member_replay", "member_replay_search", INFO),
     "change.finish": (INFO,),
     "members.promote": ("etcd_member",),
     "members.restart": (INSPECTION, *HOLDS),

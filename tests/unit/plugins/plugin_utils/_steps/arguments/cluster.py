@@ -134,6 +134,12 @@ def connection(host):
     return {"connection": connection_options(host)}
 
 
+def status_query(host, **options):
+    """Returns the arguments with which the host describes the cluster. `options` replace those of its connection."""
+    reached_with = {**connection_options(host), **options}
+    return {"connection": reached_with, "expires_within_days": 0, "hash": False, "count_keys": False}
+
+
 def data_of(host):
     """Returns the arguments that locate the host's data."""
     return {"data_dir": f"/{host}/data", "wal_dir": f"/{host}/log/wal"}

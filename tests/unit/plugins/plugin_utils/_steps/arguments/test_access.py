@@ -133,7 +133,7 @@ def test_restore_verifies_the_login_of_a_client():
 )
 def test_restore_requests_a_reload(client, host, reload):
     step = record("restore.request_reload", with_client(client, "restore"))
-    assert arguments(step, "client_files", host) == {**reload, "dest": "/client", "request_reload": True}
+    assert arguments(step, "client_files request_reload", host) == {**reload, "dest": "/client"}
 
 
 def test_known_passwords_are_tried_before_a_reset():
@@ -158,7 +158,7 @@ def test_password_reset_is_pinned_to_the_cluster():
 def test_timers_get_the_new_password_after_a_login_without_the_old_one():
     step = record("root_password.store", with_timers(cluster("restore"), "h2").context("h2"))
     login = connection("h2")
-    del login["previous_password"]
+    login["connection"]["previous_password"] = None
     assert arguments(step, "etcd_user", "h2") == {**login, "name": "root", "wait_timeout": 0}
     assert step.args("replace") == {
         "path": "/h2/etc/backup.conf",

@@ -32,6 +32,7 @@ def test_private_cas_are_read_on_their_host():
     assert arguments(step, "ca_info", "vault") == {
         "path": "/ca",
         "former_paths": ["/former"],
+        "decrypted_keys": {},
         "passphrase": "ca-secret",
     }
 
@@ -77,7 +78,7 @@ def test_certificates_are_issued_for_the_host_of_the_task():
         ("peer", "/ca/peer-ca.key", names),
         ("client", "/ca/ca.key", []),
     ]
-    assert args == {**SIGNING, "days": 80, "ca_keys": {"/ca/peer-ca.key": "content of /ca/peer-ca.key"}}
+    assert args == {**SIGNING, "days": 80, "minutes": 0, "ca_keys": {"/ca/peer-ca.key": "content of /ca/peer-ca.key"}}
 
 
 def test_certificate_for_root_is_short_lived():
@@ -90,7 +91,7 @@ def test_certificate_for_root_is_short_lived():
 
 def test_adopted_key_is_read_on_the_host_that_has_it():
     state = foreign("adopt").context("h2", ca_import={"name": "ca", "host": "h3", "key": "/ssl/ca-key.pem"})
-    assert arguments(record("ca.read_key", state), "probes read_file", "h3") == {"src": "/ssl/ca-key.pem"}
+    assert arguments(record("ca.read_key", state), "probes read_file", "h3") == {"path": "/ssl/ca-key.pem"}
 
 
 def test_adopted_cas_are_stored_with_the_access_of_the_directory():
@@ -156,12 +157,12 @@ def test_expired_certificate_is_signed_with_the_key_of_the_previous_tool():
     step = record(
         "expired.plan", run.context("h2"), expired_certificates={"signed": [{"certificate": "NEW", "problem": ""}]}
     )
-    assert arguments(step, "probes read_file", "h1") == {"src": "/ssl/ca-key.pem"}
-    assert arguments(step, "expired_certificates", "localhost") == {
+    assert arguments(step, "probes read_file", "h1") == {"path": "/ssl/ca-key.pem"}
+    assert arguments(step, "expired_certificates sign", "localhost") == {
         "ca_key": "/ssl/ca-key.pem",
         "ca_key_content": "secret",
         "passphrase": "ca-secret",
-        "sign": ["LEAF"],
+        "texts": ["LEAF"],
         "known_cas": [instance()["cas"]["ca"]["text"]],
     }
 
@@ -173,7 +174,7 @@ def test_expired_certificate_is_signed_with_the_key_of_the_previous_tool():
 def test_expired_files_get_their_renewals(name, host, path):
     run = with_shared_ca(foreign("adopt", expired=[LEAF]), certificates={"ca": "CA"})
     step = record(name, run.context("h2", expired={"renewals": {"LEAF": "NEW"}}))
-    assert arguments(step, "expired_certificates", host) == {"paths": [path], "renewals": {"LEAF": "NEW"}}
+    assert arguments(step, "expired_certificates install", host) == {"paths": [path], "renewals": {"LEAF": "NEW"}}
 
 
 @pytest.mark.parametrize(("keeps_old", "pauses"), [(True, False), (False, True)])

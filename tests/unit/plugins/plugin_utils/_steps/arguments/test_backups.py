@@ -6,6 +6,7 @@
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
 
+from tests.support.module_results import STAGING
 from tests.support.recorder import HELD, RUN_ID
 from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
     WAITING,
@@ -26,38 +27,49 @@ OPTIONS = {
     "backup_recipients": ["age1first", "age1second"],
     "backup_identity": "/controller/identity",
 }
+DIRECTORY = {"dest": "/controller/backups", "identity": "/controller/identity"}
 
 
-@pytest.mark.parametrize("skips_hash_check", [False, True])
-def test_backup_gets_retention_encryption_and_upload(skips_hash_check):
-    run = cluster("backup", restore_skip_hash_check=skips_hash_check, **OPTIONS)
-    assert arguments(record("backup.take", run.context("h2")), "etcd_backup", "h1") == {
+def test_backup_gets_retention_encryption_and_upload():
+    run = cluster("backup", **OPTIONS)
+    assert arguments(record("backup.take", run.context("h2")), "etcd_backup stage_backup", "h1") == {
         **connection("h1"),
-        "dest": "/controller/backups",
-        "keep": 3,
-        "keep_days": 14,
+        "staging": STAGING,
         "stall_timeout": 33,
-        "max_size": 2**34,
-        "skip_hash_check": skips_hash_check,
-        "offsite_command": ["upload", "{path}"],
-        "offsite_timeout": 55,
-        "recipients": ["age1first", "age1second"],
-        "identity": "/controller/identity",
+        "controller": {
+            **DIRECTORY,
+            "retention": [3, 14],
+            "offsite_command": ["upload", "{path}"],
+            "offsite_timeout": 55,
+            "recipients": ["age1first", "age1second"],
+            "allows_plaintext": True,
+            "rehearses": False,
+        },
     }
 
 
 @pytest.mark.parametrize("entry_point", ["upgrade", "downgrade", "restore", "uninstall", "rotate_certificates"])
 def test_backup_before_a_change_is_encrypted_and_uploaded_too(entry_point):
-    args = record("backup.take", cluster(entry_point, **OPTIONS).context("h2")).args("etcd_backup")
+    args = record("backup.take", cluster(entry_point, **OPTIONS).context("h2")).args("etcd_backup")["controller"]
     assert (args["recipients"], args["offsite_command"]) == (["age1first", "age1second"], ["upload", "{path}"])
 
 
-@pytest.mark.parametrize(
-    ("options", "source"), [({"backup_rehearse": True}, None), ({"rehearse_from": "/a.db"}, "/a.db")]
-)
-def test_rehearsal_uses_the_binary_of_the_host_that_runs_it(options, source):
-    args = arguments(record("backup.take", cluster("backup", **options).context("h2")), "etcd_backup", "h1")
-    assert (args["rehearse_with"], args.get("src")) == ("/h1/bin/etcd", source)
+def test_rehearsal_uses_the_binary_of_the_host_that_runs_it():
+    step = record("backup.take", cluster("backup", backup_rehearse=True).context("h2"))
+    args = arguments(step, "etcd_backup stage_backup", "h1")
+    assert (args["rehearse_with"], args["controller"]["rehearses"]) == ("/h1/bin/etcd", True)
+
+
+@pytest.mark.parametrize("skips_hash_check", [False, True])
+def test_existing_backup_is_rehearsed_within_the_limits_of_a_restore(skips_hash_check):
+    run = cluster("backup", rehearse_from="/a.db", restore_skip_hash_check=skips_hash_check, **OPTIONS)
+    step = record("backup.take", run.context("h2"))
+    assert arguments(step, "etcd_backup check_room", "h1") == {"staging": STAGING, "size": 1}
+    assert arguments(step, "etcd_backup rehearse_staged", "h1") == {
+        "staging": STAGING,
+        "rehearse_with": "/h1/bin/etcd",
+        "controller": {**DIRECTORY, "src": "/a.db", "max_size": 2**34, "skip_hash_check": skips_hash_check},
+    }
 
 
 def test_backup_of_a_data_directory_uses_the_paths_of_its_host():
@@ -101,7 +113,6 @@ def test_alarms_are_disarmed_with_a_compaction_only_if_allowed(compact):
     step = record("maintenance.disarm_alarms", maintaining(compact=compact))
     assert arguments(step, "etcd_alarm", "h1") == {
         **MAINTENANCE,
-        "state": "absent",
         "compact": compact,
         "data_dir": "/h1/data",
     }
@@ -114,4 +125,4 @@ def test_defragmentation_gets_both_limits():
 
 def test_leftovers_are_removed_from_the_data_of_the_leased_host():
     step = record("maintenance.clean_up", maintaining())
-    assert arguments(step, "member_data", "h3") == {**data_of("h3"), "remove_leftovers": True}
+    assert arguments(step, "member_data remove_leftovers", "h3") == data_of("h3")

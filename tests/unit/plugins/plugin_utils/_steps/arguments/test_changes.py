@@ -30,10 +30,10 @@ def key_pair(kind, ca):
 
 def test_staged_change_has_private_keys_and_is_tested():
     step = record("change.stage", renewing(cluster()).context("h2", environment={"ETCD_NAME": "n2"}))
-    args = arguments(step, "member_change", "h2")
+    args = arguments(step, "member_change stage", "h2")
     assert {"/var/lib/quorum-etcd/kv-h2.wiped", f"{PKI}/new"} <= set(args.pop("obsolete"))
     assert args == {
-        **change_of("h2", "staged"),
+        **change_of("h2"),
         "program": "/h2/bin/etcd",
         "settings_file": "/h2/etc/etcd.env",
         "data_dir": "/h2/data",
@@ -86,41 +86,42 @@ def test_files_that_changed_since_the_start_are_tested_before_a_restart():
 def test_member_with_an_expired_ca_keeps_its_live_settings():
     state = renewing(cluster(), unusable=["n2"], restart_together=["n2"]).context("h2", certificates_only=True)
     assert arguments(record("change.stage_usable_certificates", state), "probes read_file", "h2") == {
-        "src": "/h2/etc/etcd.env"
+        "path": "/h2/etc/etcd.env"
     }
 
 
 def test_only_the_ca_bundles_are_activated_early():
     run = cluster()
     run.certificates["hosts"][1]["installs_ca"] = True
-    args = arguments(record("change.activate_tls", run.context("h2")), "member_change", "h2")
-    assert args == {**change_of("h2", "committed"), "only": [f"{PKI}/ca.crt", f"{PKI}/peer-ca.crt"]}
+    args = arguments(record("change.activate_tls", run.context("h2")), "member_change commit", "h2")
+    assert args == {**change_of("h2"), "only": [f"{PKI}/ca.crt", f"{PKI}/peer-ca.crt"]}
 
 
 def test_renewed_certificates_must_be_accepted_before_and_served_after_activation():
     activation, commit = record("change.renew_certificates", cluster().context("h2", move={"host": "h2"})).calls
+    assert (activation.label, commit.label) == ("member_change activate", "member_change commit")
     before = activation.args.pop("handshakes")["certificates"]
     after = commit.args.pop("handshakes")["certificates"]
     assert [certificate["accepted_by"] for certificate in before] == [OWN_URL, PEERS, OWN_URL]
     assert after[0] == {**key_pair("server", "ca"), "served_at": OWN_URL}
     leaves = [f"{PKI}/{kind}.{part}" for kind in ("server", "peer", "client") for part in ("key", "crt")]
-    assert activation.args == {**change_of("h2", "activated"), "only": leaves}
-    assert commit.args == {**change_of("h2", "committed"), "only": []}
+    assert activation.args == {**change_of("h2"), "only": leaves}
+    assert commit.args == {**change_of("h2"), "only": []}
 
 
 @pytest.mark.parametrize(
-    ("name", "entry_point", "state"),
+    ("name", "entry_point", "function"),
     [
-        ("change.commit_certificates", "main", "committed"),
-        ("hosts.resume", "main", "absent"),
-        ("uninstall.begin", "uninstall", "absent"),
+        ("change.commit_certificates", "main", "commit"),
+        ("hosts.resume", "main", "resolve"),
+        ("uninstall.begin", "uninstall", "resolve"),
     ],
 )
-def test_pending_change_is_ended_under_the_lease(name, entry_point, state):
+def test_pending_change_is_ended_under_the_lease(name, entry_point, function):
     run = cluster(entry_point)
     run.observed("h2")["files"]["/h2/etc/change.json"] = "checksum"
     step = record(name, run.context("h2", change=change("/file")))
-    assert arguments(step, "member_change", "h2") == change_of("h2", state)
+    assert arguments(step, f"member_change {function}", "h2") == change_of("h2")
 
 
 def test_commit_writes_the_script_and_the_history_and_enables_the_unit():
@@ -129,11 +130,11 @@ def test_commit_writes_the_script_and_the_history_and_enables_the_unit():
     run.observed("h2")["history"]["record"] = None
     run.observed("h2")["service"]["enabled"] = False
     step = record("change.finish", run.context("h2", change=change("/file")))
-    args = arguments(step, "member_change", "h2")
+    args = arguments(step, "member_change commit", "h2")
     assert [file["path"] for file in args.pop("live_files")] == ["/h2/etcdctl.sh"]
     assert args["history"].pop("record")["name"] == "orders"
-    assert args == {**change_of("h2", "committed"), "history": {**data_of("h2"), "path": HISTORY}}
-    assert step.args("member_service") == {"state": "enabled", "service": "kv-h2"}
+    assert args == {**change_of("h2"), "history": {**data_of("h2"), "path": HISTORY}}
+    assert step.args("member_service enable") == {"service": "kv-h2"}
 
 
 def test_history_is_written_without_a_change():

@@ -40,7 +40,8 @@ def test_progress_is_marked_outside_the_deleted_directories(name, marker):
 
 
 def test_unit_of_the_host_is_disabled():
-    assert arguments(record("uninstall.stop", uninstalling()), "member_service", "h2") == service_of("h2", "disabled")
+    step = record("uninstall.stop", uninstalling())
+    assert arguments(step, "member_service stop", "h2") == {**service_of("h2"), "disable": True}
 
 
 def test_wipe_deletes_the_data_but_only_empty_directories():
@@ -98,7 +99,7 @@ def clean_former_host(*unknown):
 
 def test_removed_member_loses_its_keys_and_timers_but_not_its_data():
     step = clean_former_host()
-    assert arguments(step, "host_discovery", "h3") == {"service": "kv-h3"}
+    assert arguments(step, "host_discovery", "h3") == {"service": "kv-h3", "documents": {}}
     assert arguments(step, "member_data", "h3") == data_of("h3")
     args = arguments(step, "host_cleanup", "h3")
     assert (args["units"], args["kept"]) == (["kv-h3-backup.timer", "kv-h3-backup.service", "kv-h3.service"], [])

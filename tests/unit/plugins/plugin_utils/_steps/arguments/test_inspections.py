@@ -147,7 +147,7 @@ def test_check_reads_the_configuration_of_an_outdated_job():
     run = with_timers(foreign("check", {"backup_schedule": "daily", "config_dir": "/h2/etc"}), "h2")
     run.observed("h2")["files"] = dict.fromkeys(run.observed("h2")["files"], "other checksum")
     assert arguments(record("drift.compare_host", run.context("h2")), "probes read_file", "h2") == {
-        "src": "/h2/etc/backup.conf"
+        "path": "/h2/etc/backup.conf"
     }
 
 

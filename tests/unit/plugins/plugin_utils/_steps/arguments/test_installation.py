@@ -5,16 +5,24 @@
 
 import pytest
 
+from tests.support.module_results import STAGING as UPLOAD
 from tests.support.module_results import error, output
 from tests.unit.plugins.module_utils._core.role.runs import move
 from tests.unit.plugins.plugin_utils._steps.arguments.cluster import arguments, cluster, commands, data_of, record
 from tests.unit.plugins.plugin_utils._steps.states import at_move
 
-ARCHIVE = {"install_from": "archive", "archive": "/etcd.tar.gz", "archive_checksum": "sha256:00"}
 STAGING = "/h2/bin/.quorum-etcd"
-UNPACKING = {"archive": "/etcd.tar.gz", "checksum": "sha256:00", "staging_dir": STAGING}
+UNPACKING = {"archive": UPLOAD, "checksum": "sha256:00", "staging_dir": STAGING}
 APT = {"name": ["kv-server"], "state": "present", "install_recommends": False}
 INSTALLED = {"version": "3.7.3"}
+
+
+@pytest.fixture
+def archive(tmp_path):
+    """The options that install an archive from the controller."""
+    path = tmp_path / "etcd.tar.gz"
+    path.touch()
+    return {"install_from": "archive", "archive": str(path), "archive_checksum": "sha256:00"}
 
 
 def install(manager="apt", **options):
@@ -37,7 +45,7 @@ def changing_version(entry_point="upgrade", **options):
 
 def download(run):
     found = [output("1"), output(""), output("h2/bin/etcd")]
-    return record("install.stage_version", run.context("h2"), find=found, df=output("Avail\n9999"), host_info=INSTALLED)
+    return record("install.stage_version", run.context("h2"), find=found, host_info=INSTALLED)
 
 
 def assert_prepares_host(args):
@@ -59,18 +67,21 @@ def test_release_is_downloaded_once_for_each_architecture():
     ]
 
 
-def test_archive_is_installed_on_a_new_host():
-    args = arguments(install(version="3.7.3", **ARCHIVE), "member_binaries", "h2")
+def test_archive_is_installed_on_a_new_host(archive):
+    step = install(version="3.7.3", **archive)
+    args = arguments(step, "member_binaries", "h2")
+    assert step.all("member_binaries")[0].upload == archive["archive"]
     assert_prepares_host(args.pop("host_files"))
     assert args == {**UNPACKING, "version": "3.7.3", "dest": "/h2/bin"}
 
 
-def test_archive_of_an_upgrade_is_only_staged():
-    run = changing_version(unit_binary="/former/etcd", **ARCHIVE)
+def test_archive_of_an_upgrade_is_only_staged(archive):
+    run = changing_version(unit_binary="/former/etcd", **archive)
     run.observed("h2")["access"][STAGING] = "root:root 0700"
     step = record("install.stage_version", run.context("h2"))
     assert step.args("host_cleanup") == {"paths": [STAGING]}
     assert arguments(step, "member_binaries", "h2") == {**UNPACKING, "version": "3.7.3"}
+    assert step.all("member_binaries")[0].upload == archive["archive"]
     staged = step.args("member_change")
     assert staged["program"] == "/former/etcd"
     assert staged["renames"] == [
@@ -129,10 +140,10 @@ def test_packages_are_unpacked_and_tested_in_the_staging_directory():
     }
     assert commands(step)[1:] == [
         f"find {STAGING}/packages -name *.deb -exec dpkg-deb --field {{}} Installed-Size ;",
-        "df --block-size=1 --output=avail /h2/bin",
         f"find {STAGING}/packages -name *.deb ! -exec dpkg-deb --extract {{}} {STAGING}/unpacked ; -print",
         f"find {STAGING}/unpacked -type f -executable ! -path {STAGING}/unpacked/etc/* -printf %P\\n",
     ]
+    assert step.args("probes free_space") == {"directory": "/h2/bin"}
     assert step.args("host_info") == {
         **data_of("h2"),
         "name": "n2",
@@ -142,9 +153,7 @@ def test_packages_are_unpacked_and_tested_in_the_staging_directory():
 
 
 def test_failed_download_deletes_only_the_staging_directory():
-    step = record(
-        "install.stage_version", changing_version().context("h2"), apt=error("timeout"), df=output("Avail\n0")
-    )
+    step = record("install.stage_version", changing_version().context("h2"), apt=error("timeout"), probes={"free": 0})
     assert [path for call in step.all("host_cleanup") for path in call.args["paths"]] == [STAGING, STAGING]
 
 

@@ -5,28 +5,36 @@
 
 import pytest
 
+from tests.support.module_results import default_result, refused
 from tests.support.recorder import HELD
 from tests.unit.plugins.plugin_utils._steps.arguments.cluster import arguments, change_of, cluster, record
 
 LEASE = HELD._replace(service="kv-h3", ttl=333, wait_timeout=91)
-RENEWAL = {"name": "kv-h3", "state": "renewed", "ttl": 333}
+RENEWAL = {"name": "kv-h3", "ttl": 333}
 
 
 def test_lease_is_taken_for_the_unit_of_the_first_host():
-    step = record("lease.take", cluster(wait_for_run=44).context("h2"), leases={})
-    assert arguments(step, "host_lease", "h1") == {"name": "kv-h1", "ttl": 333, "wait_timeout": 44}
+    step = record("lease.take", cluster().context("h2"), leases={})
+    assert arguments(step, "host_lease take", "h1") == {"name": "kv-h1", "ttl": 333}
     held = step.leases["h1"]
     assert (held.service, held.ttl, held.wait_timeout, held.has_unit) == ("kv-h1", 333, 91, True)
 
 
+def test_lease_of_another_run_is_awaited_for_the_given_time():
+    busy = {**refused("run_in_progress"), "holder": default_result("host_lease", "take")["holder"]}
+    step = record("lease.take", cluster(wait_for_run=44).context("h2"), leases={}, host_lease=busy)
+    assert (step.outcome, step.now) == ("run_in_progress", 45)
+
+
 def test_reading_run_inspects_the_lease_of_the_first_host():
     step = record("lease.warn", cluster("status").context("h2"), leases={})
-    assert arguments(step, "host_lease", "h1") == {"name": "kv-h1"}
+    assert arguments(step, "host_lease take", "h1") == {"name": "kv-h1", "ttl": 333}
+    assert step.calls[0].check_mode
 
 
 def test_renewal_keeps_the_ttl():
     step = record("lease.keep", cluster().context("h2"), leases={"h3": LEASE._replace(renewed_at=None)})
-    assert arguments(step, "host_lease", "h3") == RENEWAL
+    assert arguments(step, "host_lease renew", "h3") == RENEWAL
 
 
 @pytest.mark.parametrize(("wait_timeout", "rollback_timeout"), [(91, 30), (12, 12)])
@@ -36,18 +44,18 @@ def test_release_cleans_up_what_the_lease_has_recorded(wait_timeout, rollback_ti
     )
     step = record("lease.release", cluster().context("h2", leased_host="h3"), leases={"h3": held})
     assert {call.host for call in step.calls} == {"h3"}
-    assert [call.args for call in step.calls] == [
-        {**change_of("h3", "absent"), "wait_timeout": rollback_timeout},
-        RENEWAL,
-        {"paths": ["/staging"]},
-        {"name": "kv-h3", "state": "absent"},
-        {"state": "dependents_started", "service": "kv-h3", "wait_timeout": wait_timeout},
+    assert [(call.label, call.args) for call in step.calls] == [
+        ("member_change resolve", change_of("h3", rollback_timeout)),
+        ("host_lease renew", RENEWAL),
+        ("host_cleanup", {"paths": ["/staging"]}),
+        ("host_lease release", {"name": "kv-h3"}),
+        ("member_service start_dependents", {"service": "kv-h3", "wait_timeout": wait_timeout}),
     ]
 
 
 def test_finished_host_releases_its_own_lease():
     step = record("change.verify_tls", cluster().context("h2"))
-    assert arguments(step, "host_lease", "h2") == {"name": "kv-h2", "state": "absent"}
+    assert arguments(step, "host_lease release", "h2") == {"name": "kv-h2"}
 
 
 @pytest.mark.parametrize("name", ["change.verify_tls", "lease.release"])

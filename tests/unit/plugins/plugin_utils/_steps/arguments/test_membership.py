@@ -19,6 +19,7 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
     foreign,
     record,
     service_of,
+    status_query,
 )
 from tests.unit.plugins.plugin_utils._steps.states import at_move, planned_disposal
 
@@ -76,6 +77,7 @@ def test_planned_removal_uses_only_the_member_id():
         **WAITING,
         "state": "absent",
         "member_id": "0xa3",
+        "is_interim": False,
     }
 
 
@@ -113,23 +115,23 @@ def test_new_peer_urls_are_committed_once_the_member_runs():
         "accept": ["ambiguous_name"],
         "wait_timeout": 91,
     }
-    assert arguments(step, "member_change", "h3") == change_of("h3", "committed")
+    assert arguments(step, "member_change commit", "h3") == change_of("h3")
 
 
 def test_refused_peer_urls_are_rolled_back_with_the_cause():
     run = cluster()
     run.plan["restart"] = ["n3"]
     step = record("members.commit_peer_urls", at_move(run, "update_peer_urls", update={"refusal": {}, "msg": "Cause."}))
-    assert arguments(step, "member_change", "h3") == {**change_of("h3", "rolled_back"), "cause": "Cause"}
+    assert arguments(step, "member_change roll_back", "h3") == {**change_of("h3"), "cause": "Cause"}
 
 
 def test_wipe_sets_aside_and_deletes_only_the_data_of_its_host():
     run = cluster()
     run.plan["disposal"] = planned_disposal(disposal.DIFFERENT)
     step = record("members.wipe", at_move(run, "wipe"))
-    assert arguments(step, "member_service", "h3") == service_of("h3", "stopped")
+    assert arguments(step, "member_service stop", "h3") == {**service_of("h3"), "kill": False, "disable": False}
     assert [file["path"] for file in step.args("host_files")["files"]] == ["/h3/etc/unfinished"]
-    assert arguments(step, "member_data", "h3") == {**data_of("h3"), "keep_as": "-kept"}
+    assert arguments(step, "member_data keep", "h3") == {**data_of("h3"), "suffix": "-kept"}
     deleted = [path for call in step.all("host_cleanup") for path in call.args["paths"]]
     assert deleted == ["/h3/data/member.new", "/h3/data/member", "/h3/log/wal.new", "/h3/log/wal"]
 
@@ -139,34 +141,31 @@ def test_wipe_is_planned_with_the_data_of_each_host():
     step = record(
         "removal.plan_wipe",
         removing(wipe_stale_data=True).context("h2"),
-        member_data=lambda call: {"digests": {"1": "same"}} if "digest" in call.args else stored,
+        member_data=lambda call: {"digests": {"1": "same"}} if call.function == "digest" else stored,
     )
-    assert arguments(step, "etcd_cluster_info", "h1") == {**connection("h1"), "expires_within_days": 0}
+    assert arguments(step, "etcd_cluster_info", "h1") == status_query("h1")
     digest = {"compacted": 0, "revisions": [1]}
     assert [(call.host, call.args) for call in step.all("member_data")] == [
         ("h3", data_of("h3")),
-        *((host, {**data_of(host), "digest": digest}) for host in ("h3", "h1", "h2")),
+        *((host, {"data_dir": f"/{host}/data", **digest}) for host in ("h3", "h1", "h2")),
     ]
 
 
 @pytest.mark.parametrize(
-    ("name", "state", "identity"),
-    [("members.fence", "fenced", {}), ("members.join", "joined", {"member_id": "0xb3", "cluster_id": "0xc1"})],
+    ("function", "more"),
+    [
+        ("fence", {}),
+        ("join", {**service_of("h3"), "manifest": POD["name"], "member_id": "0xb3", "cluster_id": "0xc1"}),
+    ],
 )
-def test_static_pod_is_rebuilt_in_its_own_directories(name, state, identity):
+def test_static_pod_is_rebuilt_in_its_own_directories(function, more):
     run = foreign("replace", supervisor=POD)
     run.plan["disposal"] = planned_disposal(disposal.REPLICA)
     step = record(
-        name,
+        f"members.{function}",
         run.context("h3", move={"host": "h3"}, joining={"environment": {}, "member": {"id": "b3"}, "cluster_id": "c1"}),
     )
-    assert arguments(step, "member_service", "h3") == {
-        **service_of("h3", state),
-        **data_of("h3"),
-        **identity,
-        "manifest": POD["name"],
-        "user": "h3-user",
-    }
+    assert arguments(step, f"member_service {function}", "h3") == {**data_of("h3"), **more, "user": "h3-user"}
 
 
 @pytest.mark.parametrize(

@@ -17,11 +17,13 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
     arguments,
     cluster,
     connection,
+    connection_options,
     foreign,
     record,
+    status_query,
 )
 
-INFO = {**connection("h1"), "expires_within_days": 0}
+INFO = status_query("h1")
 MEMBERS = [{"name": f"n{number}", "peer_urls": [f"https://10.0.0.{number}:2380"]} for number in (1, 2, 3)]
 
 
@@ -39,7 +41,7 @@ def test_status_is_queried_with_the_credentials_of_the_query_host():
 def test_password_file_of_another_tool_is_used_unless_a_password_is_given(password, expected):
     run = foreign("maintain", password_file="/tool/password", authentication=True)
     args = record("reports.query", run.context("h2", root_password=password)).args("etcd_cluster_info")
-    assert args.get("root_password_file") == expected
+    assert args["connection"].get("root_password_file") == expected
 
 
 def test_check_compares_the_members_before_their_hashes():
@@ -62,7 +64,9 @@ def test_deployment_verifies_the_members_of_the_group():
 def test_migration_tries_tls_before_plaintext():
     step = record("transition.query_urls", cluster("migrate_tls").context("h2"))
     plain = ["http://10.0.0.1:2379", "http://10.0.0.2:2379", "http://10.0.0.3:2379"]
-    assert arguments(step, "etcd_cluster_info", "h1") == {**connection("h1"), "endpoints": [*ENDPOINTS, *plain]}
+    assert arguments(step, "etcd_cluster_info", "h1") == {
+        "connection": {**connection_options("h1"), "endpoints": [*ENDPOINTS, *plain]}
+    }
 
 
 def test_each_reachable_host_is_asked_about_an_unreachable_one():
@@ -70,7 +74,7 @@ def test_each_reachable_host_is_asked_about_an_unreachable_one():
     run.of["h3"] = {"options": {"connection_error": "no route"}}
     step = record("controller.check", run.context("h2"), etcd_cluster_info=error("timeout"))
     assert {call.host: call.args for call in step.calls} == {
-        host: {**connection(host), "endpoints": ENDPOINTS[:2], "expires_within_days": 0} for host in ("h1", "h2")
+        host: status_query(host, endpoints=ENDPOINTS[:2]) for host in ("h1", "h2")
     }
 
 
@@ -85,8 +89,7 @@ def test_plan_of_a_deployment_has_no_consent_by_default():
         "cluster_name": "orders",
         "ca_dir": "/ca",
         "certificates": [{"name": "n3", "file": "peer.crt", "reason": "expired"}],
-        "forget": "",
-        "restore_token": "",
+        "limit": [],
         "wipe_stale_data": False,
         "remove_unlisted": False,
         "assume_stopped": False,

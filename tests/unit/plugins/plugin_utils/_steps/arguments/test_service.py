@@ -24,7 +24,8 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
 )
 from tests.unit.plugins.plugin_utils._steps.states import at_move, planned_disposal
 
-START = {**change_of("h2", "started"), "listen_urls": ["https://h2.listen:2380"]}
+START = {**change_of("h2"), "listen_urls": ["https://h2.listen:2380"], "peer_urls": []}
+STOP = {"kill": False, "disable": False}
 RESTART = {
     **connection("h3"),
     **WAITING,
@@ -49,7 +50,9 @@ def first_start_settings(files, host):
 def test_bootstrap_uses_the_cluster_name_as_token():
     run = cluster()
     run.plan["initial_cluster"] = "n1=url"
-    args = arguments(record("members.start", run.context("h2", move={"action": "bootstrap"})), "member_change", "h2")
+    args = arguments(
+        record("members.start", run.context("h2", move={"action": "bootstrap"})), "member_change start", "h2"
+    )
     assert first_start_settings(args.pop("live_files"), "h2") == [
         'ETCD_INITIAL_CLUSTER="n1=url"',
         'ETCD_INITIAL_CLUSTER_STATE="new"',
@@ -60,7 +63,7 @@ def test_bootstrap_uses_the_cluster_name_as_token():
 
 def test_join_uses_the_live_member_list():
     state = at_move(cluster(), "start", 2, joining={"environment": {"ETCD_INITIAL_CLUSTER": "live"}})
-    args = arguments(record("members.join", state), "member_change", "h2")
+    args = arguments(record("members.join", state), "member_change start", "h2")
     assert first_start_settings(args.pop("live_files"), "h2") == ['ETCD_INITIAL_CLUSTER="live"']
     assert args == {**START, "restart": "always"}
 
@@ -79,35 +82,35 @@ def test_member_with_data_starts_without_bootstrap_settings(name, action, expect
     run.plan["members"][1]["peer_urls"] = ["https://registered:2380"]
     run.certificates["restart_together"] = ["n2"]
     step = record(name, run.context("h2", move={"action": action}))
-    assert arguments(step, "member_change", "h2") == {**START, **expected}
+    assert arguments(step, "member_change start", "h2") == {**START, "live_files": [], **expected}
 
 
 @pytest.mark.parametrize(
-    ("name", "entry_point", "state", "more"),
+    ("name", "entry_point", "function", "more"),
     [
-        ("members.start", "restore", "started", {}),
-        ("members.stop", "replace", "stopped", {}),
-        ("members.stop", "remove", "disabled", {}),
-        ("members.wipe", "remove", "disabled", {}),
-        ("removal.decommission", "remove", "disabled", {}),
-        ("restore.stop", "restore", "stopped", {"kill": True}),
-        ("recover.stop_and_read", "recover", "stopped", {}),
+        ("members.start", "restore", "start", {}),
+        ("members.stop", "replace", "stop", STOP),
+        ("members.stop", "remove", "stop", {**STOP, "disable": True}),
+        ("members.wipe", "remove", "stop", {**STOP, "disable": True}),
+        ("removal.decommission", "remove", "stop", {**STOP, "disable": True}),
+        ("restore.stop", "restore", "stop", {**STOP, "kill": True}),
+        ("recover.stop_and_read", "recover", "stop", STOP),
     ],
 )
-def test_static_pod_is_controlled_through_its_manifest(name, entry_point, state, more):
+def test_static_pod_is_controlled_through_its_manifest(name, entry_point, function, more):
     run = foreign(entry_point, {"member": "n2"}, supervisor=POD)
     run.plan["disposal"] = planned_disposal(disposal.REPLICA)
     step = record(
         name, run.context("h2", move={"action": "start_all", "host": "h2"}, staged_data={"was_in_place": False})
     )
-    assert arguments(step, "member_service", "h2") == {**service_of("h2", state), "manifest": POD["name"], **more}
+    assert arguments(step, f"member_service {function}", "h2") == {**service_of("h2"), "manifest": POD["name"], **more}
 
 
 def test_started_member_is_reached_at_its_peer_port():
     run = cluster()
     run.of["h3"]["started"] = {"staged": {}}
     args = arguments(record("members.check_reachable", at_move(run, "start", host="h2")), "probes await_port", "h1")
-    assert "kv-h3" in args.pop("msg")
+    assert "kv-h3" in args.pop("message")
     assert args == {"host": "10.0.0.3", "port": 2380, "timeout": 10}
 
 
@@ -163,7 +166,7 @@ def rebooting():
 def test_reboot_asks_the_gate_and_records_the_dependents():
     step = record("reboot.before", rebooting())
     assert arguments(step, "etcd_gate", "h3") == gate("h3", "stoppable", name="n3", accept=[*ACCEPT, "ambiguous_name"])
-    assert step.args("member_service") == service_of("h3", "dependents_recorded")
+    assert step.args("member_service record_dependents") == {"service": "kv-h3"}
 
 
 @pytest.mark.parametrize("is_foreign", [False, True])
@@ -176,19 +179,22 @@ def test_disks_are_inspected_again_before_a_reboot(is_foreign):
 
 def test_rebooted_host_starts_its_member_and_the_other_units():
     step = record("reboot.after", rebooting())
-    assert step.args("member_service start") == service_of("h3", "started")
+    assert step.args("member_service start") == service_of("h3")
     assert arguments(step, "etcd_gate", "h3") == gate("h3", "running", name="n3", stall_timeout=33)
-    assert step.args("member_service start_dependents") == service_of("h3", "dependents_started")
+    assert step.args("member_service start_dependents") == {"service": "kv-h3", "wait_timeout": 91}
     assert commands(step) == ["timeout 91 systemctl start events.service"]
 
 
 @pytest.mark.parametrize(
-    ("file", "state", "expected"),
-    [(LEAF, "started", []), (CA, "dependents_recorded", ["systemctl restart --no-block kv-h2"])],
+    ("file", "function", "args", "expected"),
+    [
+        (LEAF, "start", service_of("h2"), []),
+        (CA, "record_dependents", {"service": "kv-h2"}, ["systemctl restart --no-block kv-h2"]),
+    ],
 )
-def test_member_is_restarted_only_if_its_ca_had_expired(file, state, expected):
+def test_member_is_restarted_only_if_its_ca_had_expired(file, function, args, expected):
     step = record("expired.start", foreign("adopt", expired=[file]).context("h2"))
-    assert arguments(step, "member_service", "h2") == service_of("h2", state)
+    assert arguments(step, f"member_service {function}", "h2") == args
     assert commands(step) == expected
 
 

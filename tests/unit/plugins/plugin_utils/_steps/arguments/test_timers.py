@@ -44,8 +44,7 @@ def test_schedule_and_recipients_are_checked_on_the_host():
     }
     step = record("jobs.install", foreign("backup", options).context("h2"))
     assert arguments(step, "member_preflight", "h2") == {"calendar": "daily"}
-    assert arguments(step, "member_backups", "h2") == {
-        "state": "checked",
+    assert arguments(step, "member_backups check_upload", "h2") == {
         "host": "h2",
         "recipients": ["age1first", "age1second"],
         "offsite": {"files": ["upload"], "user": "h2-user", "group": "kv", "config_dir": "/etc/quorum-etcd/kv-h2"},

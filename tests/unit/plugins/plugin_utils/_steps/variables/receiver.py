@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Takes an inventory through the role's defaults and parser to a step, and reads what a module or file receives."""
+"""Takes an inventory through the role's defaults and parser to a step, and reads what a call or file receives."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _HOST = {
 
 @dataclass(frozen=True, eq=False)
 class Receiver:
-    """A module or a file in a step on h1.
+    """A function, a module or a file in a step on h1.
 
     `read` takes its values from the recorder. `prepare` gives the run the state in which the step has work, and
     `inventory` has the other variables that it needs for that.
@@ -92,11 +92,11 @@ def _run_step(entry_point, name, prepare, inventory_json, answers_json):
 
 
 def module(words, index=0):
-    """Reads the arguments of a call. `ran_on` is its host."""
+    """Reads the arguments of a call. `ran_on` is its host, and `upload` the file that was copied there for it."""
 
     def read(step):
         calls = step.all(words)
-        return {**calls[index].args, "ran_on": calls[index].host} if calls else {}
+        return {**calls[index].args, "ran_on": calls[index].host, "upload": calls[index].upload} if calls else {}
 
     return read
 
@@ -121,6 +121,11 @@ def _values_in(text, suffix):
         return json.loads("\n".join(lines))
     assignments = (line.partition("=") for line in lines)
     return {name: value.strip('"') for name, _sign, value in assignments}
+
+
+def duration(step):
+    """Reads how long the step has waited."""
+    return {"seconds": step.now}
 
 
 def result(step):

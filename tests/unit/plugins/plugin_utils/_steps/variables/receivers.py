@@ -1,16 +1,17 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The modules and files that receive the role's variables, each with a run in which it does."""
+"""The functions, modules and files that receive the role's variables, each with a run in which it does."""
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
 
-from tests.support.module_results import default_result, output
+from tests.support.module_results import default_result, refused
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, move
 from tests.unit.plugins.plugin_utils._steps.states import renewing, restoring, with_backup, with_logs
-from tests.unit.plugins.plugin_utils._steps.variables.receiver import Receiver, file, module, result
+from tests.unit.plugins.plugin_utils._steps.variables.receiver import Receiver, duration, file, module, result
 
-_LARGE_MEMBERS = [{**member, "db_size_in_use": 2**30} for member in default_result("etcd_cluster_info", {})["members"]]
+_LARGE_MEMBERS = [{**member, "db_size_in_use": 2**30} for member in default_result("etcd_cluster_info", "")["members"]]
+_HELD_BY_OTHER_RUN = {**refused("run_in_progress"), "holder": default_result("host_lease", "take")["holder"]}
 
 
 def _new_host(run):
@@ -46,8 +47,8 @@ def _backup_on_h1(run):
 
 def _data_read(run):
     for host in HOSTS:
-        run.of[host]["data_dir"] = default_result("etcd_data_dir_info", {})
-        run.of[host]["logs"] = default_result("member_replay", {})
+        run.of[host]["data_dir"] = default_result("etcd_data_dir_info", "")
+        run.of[host]["logs"] = default_result("member_logs", "")
 
 
 def _two_networks(run):
@@ -102,17 +103,19 @@ METRICS_JOB = _job("metrics.conf", textfile_dir="/srv/textfiles")
 INSPECTION = Receiver("main", "hosts.inspect", module("host_info"))
 ADDRESS = Receiver("main", "hosts.select_address", module("role_options"), _two_networks)
 LEASE = Receiver("reboot", "lease.take", module("host_lease"))
+LEASE_WAIT = Receiver("main", "lease.take", duration, answers={"host_lease": _HELD_BY_OTHER_RUN})
 FIREWALL = Receiver("main", "firewall.open_ports", result)
 ACCOUNT = Receiver("main", "install.host", module("host_files"), _new_host)
 APT = Receiver("main", "install.host", module("apt"), _new_host)
 HOLD = Receiver("main", "install.host", module("apt-mark"), _new_host)
 DOWNLOAD = Receiver("main", "install.download", module("release_archive"), _new_host, {"version": "3.6.16"})
+# The archive must exist on the controller, but nothing reads it.
 BINARIES = Receiver(
     "main",
     "install.host",
     module("member_binaries"),
     _new_host,
-    {"archive": "/etcd.tar.gz", "archive_checksum": f"sha256:{'0' * 64}"},
+    {"archive": __file__, "archive_checksum": f"sha256:{'0' * 64}"},
 )
 ARCHIVE = BINARIES.given(install_from="archive")
 ADOPTED = Receiver("adopt", "transition.save_variables", module("inventory_variables"))
@@ -143,15 +146,15 @@ CLIENT_USER = Receiver("main", "clients.create_accounts", module("etcd_user"), i
 
 # Data.
 BACKUP = Receiver("backup", "backup.take", module("etcd_backup"))
+REHEARSAL = Receiver("backup", "backup.take", module("etcd_backup rehearse_staged"))
 BACKUP_SEARCH = Receiver("restore", "restore_source.verify", module("member_backups"))
-WAL_SEARCH = Receiver("restore", "replay.read_logs", module("member_replay"))
+WAL_SEARCH = Receiver("restore", "replay.read_logs", module("member_logs"))
 _SELECTION = {"restore_from": "/a.db", "restore_keys": "*"}
-KEY_SEARCH = Receiver("restore_keys", "restore_keys.plan", module("member_replay"), _backup_on_h1, _SELECTION)
-KEY_PLAN = Receiver("restore_keys", "restore_keys.plan", module("member_keys"), _backup_on_h1, _SELECTION)
+KEY_SEARCH = Receiver("restore_keys", "restore_keys.plan", module("member_replay_search"), _backup_on_h1, _SELECTION)
+KEY_REPLAY = Receiver("restore_keys", "restore_keys.plan", module("member_replay"), _backup_on_h1, _SELECTION)
+KEY_PLAN = Receiver("restore_keys", "restore_keys.plan", module("member_keys plan"), _backup_on_h1, _SELECTION)
 RESTORE_PLAN = Receiver("restore", "plan.cluster", module("cluster_plan"), _snapshot)
-RESTORE = Receiver(
-    "restore", "restore.stage", module("etcd_snapshot_restore"), _snapshot, answers={"df": output("Avail\n999999999")}
-)
+RESTORE = Receiver("restore", "restore.stage", module("etcd_snapshot_restore"), _snapshot)
 RECOVERY_PLAN = Receiver("recover", "recover.plan_recovery", module("recovery_plan"), _data_read)
 ALARMS = Receiver("maintain", "maintenance.disarm_alarms", module("etcd_alarm"))
 DEFRAG = Receiver("maintain", "maintenance.defragment", module("etcd_defrag"))

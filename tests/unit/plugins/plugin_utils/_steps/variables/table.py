@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where each role variable must arrive: its value in an inventory, and what each module or file then receives."""
+"""Where each role variable must arrive: its value in an inventory, and what each call or file then receives."""
 
 from tests.unit.plugins.plugin_utils._steps.variables import receivers as to
 
@@ -26,7 +26,7 @@ ROWS = {
         to.NEW_CAS.gets("organization", "orders"),
         to.SIGNING.gets("organization", "orders"),
         to.RESTORE.gets("initial_cluster_token", "orders"),
-        to.BACKUP.gets("dest", "/inventory/etcd-backups/orders"),
+        to.BACKUP.gets("controller.dest", "/inventory/etcd-backups/orders"),
         to.METRICS_JOB.gets("cluster", "orders"),
     ),
     "member_name": (
@@ -67,7 +67,11 @@ ROWS = {
         to.SETTINGS.gets("ETCD_LISTEN_METRICS_URLS", URL),
         to.FIREWALL.given(manage_firewall=True).gets("ports", ["2380", "2379", "4000"]),
     ),
-    "endpoints": ([URL], to.QUERY.gets("endpoints.0", URL), to.BACKUP_JOB.gets("connection.endpoints.0", URL)),
+    "endpoints": (
+        [URL],
+        to.QUERY.gets("connection.endpoints.0", URL),
+        to.BACKUP_JOB.gets("connection.endpoints.0", URL),
+    ),
     # Confirmations and selections
     "remove_unlisted": ("yes", to.PLAN.gets("remove_unlisted", True)),
     "wipe_stale_data": (
@@ -111,7 +115,7 @@ ROWS = {
     "install_from": ("archive", to.BINARIES.gets("dest", "/usr/local/bin")),
     "packages": (["kv=3.6"], to.APT.gets("name", ["kv=3.6"]), to.HOLD.gets("argv", ["apt-mark", "hold", "kv"])),
     "hold_packages": ("no", to.APT.gets("allow_change_held_packages", False), to.HOLD.gets("argv", None)),
-    "archive": ("/other.tar.gz", to.ARCHIVE.gets("archive", "/other.tar.gz")),
+    "archive": (__file__, to.ARCHIVE.gets("upload", __file__)),
     "archive_checksum": (CHECKSUM, to.ARCHIVE.gets("checksum", CHECKSUM), to.DOWNLOAD.gets("checksum", CHECKSUM)),
     "program_dir": (
         "/opt/kv",
@@ -230,15 +234,15 @@ ROWS = {
     "client_key": ("/a", to.given_file("client.key").gets("content", "content of /a")),
     "host_ca_cert": (
         "/a",
-        to.QUERY.gets("ca_cert", "/a"),
+        to.QUERY.gets("connection.ca_cert", "/a"),
         to.BACKUP_JOB.gets("connection.ca_cert", "/a"),
         to.MAINTAIN_JOB.gets("connection.ca_cert", "/a"),
     ),
-    "host_client_cert": ("/a", to.QUERY_WITH_FILES.gets("client_cert", "/a")),
-    "host_client_key": ("/a", to.QUERY_WITH_FILES.gets("client_key", "/a")),
+    "host_client_cert": ("/a", to.QUERY_WITH_FILES.gets("connection.client_cert", "/a")),
+    "host_client_key": ("/a", to.QUERY_WITH_FILES.gets("connection.client_key", "/a")),
     "validate_certs": (
         "no",
-        to.QUERY.gets("validate_certs", False),
+        to.QUERY.gets("connection.validate_certs", False),
         to.BACKUP_JOB.gets("connection.validate_certs", False),
     ),
     "rotate_ca": ("yes", to.ROTATION.gets("switch_ca", True)),
@@ -248,7 +252,7 @@ ROWS = {
     "root_password": (
         "s3cret",
         to.AUTHENTICATION.gets("root_password", "s3cret"),
-        to.QUERY.gets("password", "s3cret"),
+        to.QUERY.gets("connection.password", "s3cret"),
         to.RESTORE.gets("root_password", "s3cret"),
         to.BACKUP_JOB.gets("connection.password", "s3cret"),
         to.MAINTAIN_JOB.gets("connection.password", "s3cret"),
@@ -256,12 +260,12 @@ ROWS = {
     ),
     "previous_root_password": (
         "0ld",
-        to.QUERY.given(root_password="s3cret").gets("previous_password", "0ld"),
+        to.QUERY.given(root_password="s3cret").gets("connection.previous_password", "0ld"),
         to.RESTORE.gets("previous_root_password", "0ld"),
     ),
     "clients": ([CLIENT], to.CLIENT_USER.gets("name", "db"), to.CLIENT_USER.gets("user_password", "pw")),
     # Backups
-    "backup_dir": ("/srv/backups", to.BACKUP.gets("dest", "/srv/backups")),
+    "backup_dir": ("/srv/backups", to.BACKUP.gets("controller.dest", "/srv/backups")),
     "backup_before_change": ("no", to.CA_ROTATION.gets("back_up", False)),
     "backup_schedule": ("hourly", to.BACKUP_TIMER.gets("OnCalendar", "hourly")),
     "backup_wal_interval": ("45", to.ARCHIVE_JOB.gets("interval", 45), to.ARCHIVE_TIMER.gets("OnUnitActiveSec", "45")),
@@ -271,8 +275,8 @@ ROWS = {
         to.BACKUP_UNIT.gets("ReadWritePaths", "/srv/backups"),
         to.INSPECTION.gets("backup_dir", "/srv/backups"),
     ),
-    "backup_keep": ("3", to.BACKUP.gets("keep", 3), to.BACKUP_JOB.gets("keep", 3)),
-    "backup_keep_days": ("14", to.BACKUP.gets("keep_days", 14), to.BACKUP_JOB.gets("keep_days", 14)),
+    "backup_keep": ("3", to.BACKUP.gets("controller.retention.0", 3), to.BACKUP_JOB.gets("keep", 3)),
+    "backup_keep_days": ("14", to.BACKUP.gets("controller.retention.1", 14), to.BACKUP_JOB.gets("keep_days", 14)),
     "backup_rehearse": (
         "yes",
         to.BACKUP.gets("rehearse_with", "/usr/bin/etcd"),
@@ -280,21 +284,29 @@ ROWS = {
     ),
     "backup_offsite_command": (
         ["upload", "{path}"],
-        to.BACKUP.given(backup_recipients=RECIPIENT).gets("offsite_command", ["upload", "{path}"]),
+        to.BACKUP.given(backup_recipients=RECIPIENT).gets("controller.offsite_command", ["upload", "{path}"]),
         to.BACKUP_JOB.gets("offsite_command", ["upload", "{path}"]),
     ),
     "backup_host_offsite_command": (["upload", "{path}"], to.BACKUP_JOB.gets("offsite_command", ["upload", "{path}"])),
-    "backup_offsite_timeout": ("55", to.BACKUP.gets("offsite_timeout", 55), to.BACKUP_JOB.gets("offsite_timeout", 55)),
+    "backup_offsite_timeout": (
+        "55",
+        to.BACKUP.gets("controller.offsite_timeout", 55),
+        to.BACKUP_JOB.gets("offsite_timeout", 55),
+    ),
     "backup_recipients": (
         RECIPIENT,
-        to.BACKUP.gets("recipients", [RECIPIENT]),
+        to.BACKUP.gets("controller.recipients", [RECIPIENT]),
         to.BACKUP_JOB.gets("recipients", [RECIPIENT]),
     ),
-    "backup_identity": ("/keys.txt", to.BACKUP.gets("identity", "/keys.txt")),
-    "rehearse_from": ("/a.db", to.BACKUP.gets("src", "/a.db"), to.BACKUP.gets("rehearse_with", "/usr/bin/etcd")),
+    "backup_identity": ("/keys.txt", to.BACKUP.gets("controller.identity", "/keys.txt")),
+    "rehearse_from": (
+        "/a.db",
+        to.REHEARSAL.gets("controller.src", "/a.db"),
+        to.REHEARSAL.gets("rehearse_with", "/usr/bin/etcd"),
+    ),
     # Restores and recoveries
     "restore_from": ("/missing/a.db", to.BACKUP_SEARCH.gets("path", "/missing/a.db")),
-    "restore_until": ("14", to.WAL_SEARCH.gets("with_earlier", True), to.KEY_SEARCH.gets("last_index", 14)),
+    "restore_until": ("14", to.WAL_SEARCH.gets("with_earlier", True), to.KEY_REPLAY.gets("last_index", 14)),
     "restore_revision": ("03", to.KEY_PLAN.gets("revision", 3)),
     "restore_keys": ("/a, b*", to.KEY_SEARCH.gets("patterns", ["/a, b*"]), to.KEY_PLAN.gets("patterns", ["/a, b*"])),
     "restore_again": (
@@ -302,25 +314,29 @@ ROWS = {
         to.RESTORE_PLAN.gets("restore_token", "etcdsecond"),
         to.RESTORE.gets("initial_cluster_token", "etcdsecond"),
     ),
-    "restore_max_size": ("1GiB", to.RESTORE.gets("max_size", 2**30), to.BACKUP.gets("max_size", 2**30)),
+    "restore_max_size": (
+        "1GiB",
+        to.RESTORE.gets("max_size", 2**30),
+        to.REHEARSAL.given(rehearse_from="/a.db").gets("controller.max_size", 2**30),
+    ),
     "restore_skip_hash_check": (
         "yes",
         to.RESTORE.gets("skip_hash_check", True),
-        to.BACKUP.gets("skip_hash_check", True),
+        to.REHEARSAL.given(rehearse_from="/a.db").gets("controller.skip_hash_check", True),
     ),
     "recover_from": ("n3", to.RECOVERY_PLAN.gets("survivor", "n3")),
     "recover_database_only": ("yes", to.RECOVERY_PLAN.gets("database_only", True)),
     # Timeouts
     "request_timeout": (
         "40",
-        to.QUERY.gets("request_timeout", 40),
+        to.QUERY.gets("connection.request_timeout", 40),
         to.BACKUP_JOB.gets("connection.request_timeout", 40),
         to.MAINTAIN_JOB.gets("connection.request_timeout", 40),
     ),
     "wait_timeout": (
         "91",
         to.PLAN.gets("wait_timeout", 91),
-        to.STAGING.gets("wait_timeout", 91),
+        to.STAGING.gets("change.wait_timeout", 91),
         to.RESTART.gets("wait_timeout", 91),
         to.LEASE.gets("ttl", 1533),
         to.MAINTAIN_JOB.gets("wait_timeout", 91),
@@ -331,5 +347,5 @@ ROWS = {
         to.BACKUP.gets("stall_timeout", 33),
         to.BACKUP_JOB.gets("stall_timeout", 33),
     ),
-    "wait_for_run": ("44", to.LEASE.gets("wait_timeout", 44)),
+    "wait_for_run": ("45", to.LEASE_WAIT.gets("seconds", 45)),
 }

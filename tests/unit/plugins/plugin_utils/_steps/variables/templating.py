@@ -8,13 +8,12 @@ Ansible's own templar compiles an expression at each use, and finds the collecti
 
 import functools
 from collections.abc import Iterator
+from unittest import mock
 
 import jinja2
 import jinja2.meta
 from ansible.plugins.filter import core
-from ansible_collections.quorum.etcd.plugins.filter import settings_as_environment
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import Run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _role_values
 
 from tests.support.fast_yaml import load_yaml
 from tests.unit.plugins.module_utils._core.role.runs import ROLE
@@ -37,7 +36,6 @@ _JINJA = jinja2.Environment(  # noqa: S701
 _JINJA.filters = {
     **core.FilterModule().filters(),
     **{name: _returning_lists(function) for name, function in _JINJA.filters.items()},
-    "quorum.etcd.settings_as_environment": settings_as_environment.FilterModule().filters()["settings_as_environment"],
 }
 
 
@@ -90,5 +88,6 @@ class Templar:
         if plugin == "ansible.builtin.template":
             return self._render((ROLE / "templates" / term).read_text(), options.get("template_vars", {}))
         if plugin == "quorum.etcd.role_value":
-            return VALUES[term](Run(self.available_variables, self.template))
+            with mock.patch.object(_role_values, "read_pem", lambda path, *_more: f"content of {path}"):
+                return _role_values.role_value(term, None, self, self.available_variables)
         return f"content of {term}"

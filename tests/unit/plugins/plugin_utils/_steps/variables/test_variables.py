@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every role variable reaches the modules and files that table.py lists."""
+"""Every role variable reaches the functions, modules and files that table.py lists."""
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import VARIABLES
