@@ -12,6 +12,10 @@ def _in_operation(file: str, name: str, original: str, replacement: str) -> Faul
     return Fault(f"plugins/module_utils/_operations/{file}.py", name, original, replacement)
 
 
+def _in_function(file: str, name: str, original: str, replacement: str) -> Fault:
+    return Fault(f"plugins/module_utils/_functions/{file}.py", name, original, replacement)
+
+
 def _in_module(file: str, name: str, original: str, replacement: str) -> Fault:
     return Fault(f"plugins/module_utils/_module/{file}.py", name, original, replacement)
 
@@ -107,10 +111,12 @@ DATA_FAULTS = (
         "        remove(self._reload_marker)\n",
         "",
     ),
-    _in_module(
-        "ca_files", "an imported CA key is readable by all", 'text.encode(), params["mode"]', 'text.encode(), "0644"'
+    _in_function(
+        "ca_files", "an imported CA key is readable by all", "text.encode(), key_access", "text.encode(), _PUBLIC"
     ),
-    _in_module("ca_files", "a new CA certificate is copied before its key", "not pair[0].endswith", "pair[0].endswith"),
+    _in_function(
+        "ca_files", "a new CA certificate is copied before its key", "not pair[0].endswith", "pair[0].endswith"
+    ),
     _in_module(
         "scheduled_backup",
         "a timer uploads the unencrypted backup",
@@ -123,15 +129,13 @@ DATA_FAULTS = (
         'if not self.result["rehearsal_error"]:',
         "if True:",
     ),
-    _in_module(
+    _in_function(
         "member_service",
         "data is activated under a running member",
         "            require_stopped(layout)\n",
         "            pass\n",
     ),
-    _in_module("etcd_snapshot", "a snapshot prunes in check mode", "retention, check_mode)", "retention)"),
-    _in_module("ca_files", "an existing CA key is replaced", 'if not os.path.lexists(f"{ca}.key"):', "if True:"),
-    _in_module(
-        "member_keys", "any accepted code overwrites keys", 'KEYS_DIFFER in params["accept"]', 'bool(params["accept"])'
-    ),
+    _in_function("etcd_snapshot", "a snapshot prunes in check mode", "else retention, check_mode", "else retention"),
+    _in_function("ca_files", "an existing CA key is replaced", 'if not os.path.lexists(f"{ca}.key"):', "if True:"),
+    _in_function("member_keys", "any accepted code overwrites keys", "KEYS_DIFFER in accept", "bool(accept)"),
 )

@@ -91,7 +91,11 @@ PARTS = (
     Part("The role's steps", step_faults.DIRECTORY, ((STEP_TESTS,),)),
 )
 # These overlap the directories above, so their faults are selected by their lists.
-DATA_PART = Part("Deletion and replacement", "plugins/module_utils", ((f"{UNIT}/_operations", f"{UNIT}/_module"),))
+DATA_PART = Part(
+    "Deletion and replacement",
+    "plugins/module_utils",
+    ((f"{UNIT}/_operations", f"{UNIT}/_functions", f"{UNIT}/_module"),),
+)
 OPTION_PART = Part(
     "Options and requests",
     "plugins/module_utils",

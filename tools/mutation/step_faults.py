@@ -25,14 +25,14 @@ DATA = (
     in_step(
         "discard",
         "a wipe continues if the data cannot be set aside",
-        '"keep_as": planned["suffix"]}))',
-        '"keep_as": planned["suffix"]}, required=False))',
+        'suffix=planned["suffix"]))',
+        'suffix=planned["suffix"]).optional())',
     ),
     in_step(
         "discard",
         "the data of the querying host is assessed instead of the wiped one",
-        'Call("member_data", args, host=host)',
-        'Call("member_data", args)',
+        "step.call(call.on(host))",
+        "step.call(call)",
     ),
     in_step(
         "restore",
@@ -55,8 +55,8 @@ DATA = (
     in_step(
         "recover",
         "a recovery ignores the survivor that the user has named",
-        '"survivor": options["recover_from"] or None,',
-        '"survivor": None,',
+        'survivor=options["recover_from"],',
+        'survivor="",',
     ),
     in_step("backup", "an upgrade continues after a failed backup", "        raise End(result)\n", "        return\n"),
     in_step(
@@ -83,8 +83,8 @@ QUORUM = (
     in_step(
         "members",
         "a restart does not wait for the member's return",
-        '"wait_for_return": not run.move["has_new_peer_urls"]',
-        '"wait_for_return": run.move["has_new_peer_urls"]',
+        'wait_for_return=not run.move["has_new_peer_urls"]',
+        'wait_for_return=run.move["has_new_peer_urls"]',
     ),
     in_step(
         "members",
@@ -101,8 +101,8 @@ QUORUM = (
     in_step(
         "packages",
         "a package may restart its unit",
-        "cache_valid_time=_APT_CACHE_SECONDS, policy_rc_d=_ACTION_FORBIDDEN",
-        "cache_valid_time=_APT_CACHE_SECONDS",
+        '**cache, "policy_rc_d": _ACTION_FORBIDDEN',
+        "**cache",
     ),
     in_step(
         "reports",
@@ -129,13 +129,13 @@ LEASE = (
     in_step(
         "lease",
         "a run continues after it has lost its lease",
-        'step.call(_lease_call(held.service, state="renewed", ttl=held.ttl))',
-        'step.call(_lease_call(held.service, state="renewed", ttl=held.ttl)._replace(required=False))',
+        "step.defer(_renewal_call(step, held), lambda: _leases.update(host, renewed_at=now))",
+        "step.call(_renewal_call(step, held).optional())\n        _leases.update(host, renewed_at=now)",
     ),
     in_step(
         "lease",
         "a run deletes the staged binaries of its successor",
-        'if leftovers and not step.call(renewal).get("failed"):',
+        'if leftovers and not step.call(_renewal_call(step, held).optional()).get("failed"):',
         "if leftovers:",
     ),
 )
@@ -144,14 +144,14 @@ SECRETS = (
     in_step(
         "ca",
         "an imported CA key appears in the diff",
-        "    with step.secret():\n        _write_cas(",
-        "    if True:\n        _write_cas(",
+        "keys=keys, certificates=texts))\n",
+        "keys=keys, certificates=texts))\n    step.add_plan(str(keys))\n",
     ),
     in_step(
         "jobs",
         "the backups are readable by all",
-        '"group": job["group"], **owner, "mode": "0700"}',
-        '"group": job["group"], **owner}',
+        '"owner": job["user"], "mode": "0700"}',
+        '"owner": job["user"]}',
     ),
     in_step(
         "root_password",
@@ -162,8 +162,8 @@ SECRETS = (
     in_step(
         "clients",
         "a client's user loses the roles that an administrator has granted",
-        '"append": True',
-        '"append": False',
+        "append=True",
+        "append=False",
     ),
 )
 
@@ -171,7 +171,7 @@ RESTORE_FILES = (
     in_step(
         "snapshot_files",
         "a copy of the data stays on a host",
-        '_plaintext.note_host_file(host, result["staged"])',
+        "_plaintext.note_host_file(host, staging.path)",
         "pass",
     ),
     in_step(
@@ -181,7 +181,10 @@ RESTORE_FILES = (
         "pass",
     ),
     in_step(
-        "wal", "a search ignores the history of the member's database", "if backup and not difference:", "if False:"
+        "wal",
+        "a search ignores the history of the member's database",
+        "if attempt.src and not difference:",
+        "if False:",
     ),
     in_step(
         "restore_keys",
