@@ -10,8 +10,11 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import encrypted
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import snapshot_data
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _backup, _plaintext
 
 from tests.support.trees import read_tree
+from tests.unit.plugins.module_utils._module.host_tasks import fake_action, staging_in
 from tests.unit.plugins.module_utils._module.test_scheduled_uploads import CIPHERTEXT, RECIPIENTS, encrypt
 from tests.unit.plugins.module_utils._operations.backup.test_retention import store
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
@@ -23,22 +26,19 @@ def back_up(tmp_path, monkeypatch):
     (tmp_path / "local").mkdir()
     (tmp_path / "remote").mkdir()
     monkeypatch.setattr(encrypted, "_encrypt", encrypt)
-    monkeypatch.setattr(etcd_backup, "check_recipients", lambda _recipients: None)
-    monkeypatch.setattr(
-        etcd_backup, "fetch", lambda _action, _variables, source, path, _size: shutil.copyfile(source, path)
-    )
-    monkeypatch.setattr(etcd_backup._plaintext, "_own", lambda: tmp_path / "plaintext")
-    taken = {"snapshot": etcd_backup.snapshot_data(store(tmp_path, 0)), "rehearsed": False, "damaged_members": []}
+    monkeypatch.setattr(_backup, "check_recipients", lambda _recipients: None)
+    monkeypatch.setattr(_plaintext, "_own", lambda: tmp_path / "plaintext")
+    monkeypatch.setattr(_plaintext, "remove_leftovers", lambda: None)
+    taken = {"snapshot": snapshot_data(store(tmp_path, 0)), "rehearsed": False, "damaged_members": []}
 
     def run(check_mode=False, on_host=None, **options):
-        action = object.__new__(etcd_backup.ActionModule)
-        action._task = SimpleNamespace(check_mode=check_mode, args={"recipients": [], **options})
-        action._connection = None
-        action.context = "module"
-        action._execute_module = lambda **_arguments: {**taken, **(on_host or {})}
-        command = ["cp", "{path}", str(tmp_path / "remote")]
-        arguments = {"dest": str(tmp_path / "local"), "staging": SNAPSHOT, "recipients": [], "offsite_command": command}
-        return action._back_up({**arguments, **options}, {})
+        def stage(staging, **_options):
+            shutil.copyfile(SNAPSHOT, staging)
+            return SimpleNamespace(json={**taken, **(on_host or {})})
+
+        command = ["cp", "{path}", tmp_path / "remote"]
+        given = {"dest": tmp_path / "local", "recipients": [], "offsite_command": command, **options}
+        return fake_action(etcd_backup.ActionModule, stage, given, check_mode, staging_in(tmp_path).parent).execute({})
 
     return run
 
@@ -67,7 +67,7 @@ def test_backup_is_stored_and_uploaded_as_plaintext_only_without_recipients(tmp_
 )
 def test_retention_applies_only_after_a_usable_backup(tmp_path, back_up, options, is_kept):
     old = store(tmp_path / "local", 5)
-    back_up(**options)
+    assert back_up(**options)["snapshot"]
     assert os.path.exists(old.path) is is_kept
 
 
@@ -75,6 +75,5 @@ def test_retention_applies_only_after_a_usable_backup(tmp_path, back_up, options
 def test_lost_recipients_store_nothing_after_an_encrypted_backup(tmp_path, back_up, options):
     back_up(recipients=RECIPIENTS)
     before = read_tree(tmp_path)
-    with pytest.raises(etcd_backup.Refused) as refused:
-        back_up(offsite_command=[], **options)
-    assert (refused.value.refusal.code, read_tree(tmp_path)) == ("recipients_missing", before)
+    result = back_up(offsite_command=[], **options)
+    assert (result["refusal"]["code"], read_tree(tmp_path)) == ("recipients_missing", before)

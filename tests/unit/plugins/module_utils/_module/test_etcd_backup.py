@@ -8,6 +8,7 @@ import gzip
 import os
 import shutil
 import time
+from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup as action
@@ -17,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.ver
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import read_last_run
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import drill
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.compared_replay import Replayed
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _backup
 
 from tests.support.checkouts import make_checkout, staged_files
 from tests.support.trees import read_tree, write_tree
@@ -60,9 +62,10 @@ def rehearsals(monkeypatch, tmp_path):
     return fake_rehearsals(monkeypatch, tmp_path)
 
 
-def back_up(root, check_mode=False, **options):
+def back_up(root, check_mode=False, run_module=run_on_host, **options):
     given = {"dest": root / "backups", **options}
-    return fake_action(action.ActionModule, run_on_host, given, check_mode, staging_in(root).parent).execute({})
+    plugin = fake_action(action.ActionModule, run_module, given, check_mode, staging_in(root).parent)
+    return plugin.execute({"inventory_hostname": "h1"})
 
 
 def revisions_in(root):
@@ -208,13 +211,62 @@ def test_command_for_a_directory_is_refused(tmp_path, source):
 def test_encrypted_backup_is_rehearsed_with_the_identity(tmp_path, monkeypatch):
     write_tree(tmp_path, {"key.txt": b"AGE-SECRET-KEY-1"})
     monkeypatch.setattr(encrypted, "_encrypt", encrypt)
-    monkeypatch.setattr(action, "check_recipients", lambda _recipients: None)
-    monkeypatch.setattr(action._plaintext, "identity", lambda path, _action: path)
-    decryptions = fake_function(monkeypatch, action, "decrypt")
+    monkeypatch.setattr(_backup, "check_recipients", lambda _recipients: None)
+    decryptions = fake_function(monkeypatch, _backup, "decrypt")
     back_up(tmp_path, recipients=[RECIPIENT], identity=tmp_path / "key.txt", rehearse_with="/opt/etcd")
     (backup,) = all_backups(str(tmp_path / "backups"))
     assert list(backup.record.recipients) == [RECIPIENT]
-    assert [(call.path, call.identity) for call in decryptions] == [(backup.path, str(tmp_path / "key.txt"))]
+    assert [(call.path, call.identity.path) for call in decryptions] == [(backup.path, str(tmp_path / "key.txt"))]
+
+
+def masked(value, password):
+    """Returns a module's result as ansible-core before 2.22 passes it to an action."""
+    if isinstance(value, dict):
+        return {name: masked(element, password) for name, element in value.items()}
+    if isinstance(value, list):
+        return [masked(element, password) for element in value]
+    if value is None or isinstance(value, bool) or password not in str(value):
+        return value
+    if isinstance(value, str) and value != password:
+        return value.replace(password, "********")
+    return "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
+
+
+def back_up_with_password(root, password, **fields):
+    """Takes a backup whose result on the host has these fields, and is masked."""
+
+    def run_module(**options):
+        run = run_on_host(**options)
+        return replace(run, json=masked({**run.json, **fields}, password))
+
+    return back_up(root, run_module=run_module, keep=1)
+
+
+@pytest.mark.parametrize("field", ["size", "revision", "keys", "sha256", "cluster_id", "member", "taken_at"])
+def test_password_in_the_description_of_the_snapshot_stores_and_deletes_nothing(tmp_path, field):
+    password = str(back_up(tmp_path)["snapshot"][field])[:4]
+    before = read_tree(tmp_path)
+
+    result = back_up_with_password(tmp_path, password)
+
+    assert (result["failed"], code_of(result), read_tree(tmp_path)) == (True, "masked_result", before)
+
+
+def test_password_in_the_name_of_a_damaged_member_stores_nothing(tmp_path):
+    result = back_up_with_password(tmp_path, "kestrel", damaged_members=["kestrel-3"])
+    assert (code_of(result), read_tree(tmp_path)) == ("masked_result", {})
+
+
+@pytest.mark.parametrize("password", ["ansible-tmp", "86427531"], ids=["temporary path", "transfer rate"])
+def test_password_in_another_value_changes_no_name_and_no_record(tmp_path, monkeypatch, password):
+    monkeypatch.setattr(time, "time", lambda: START)
+    back_up(tmp_path, keep=1)
+    expected = read_tree(tmp_path)
+    shutil.rmtree(tmp_path / "backups")
+
+    result = back_up_with_password(tmp_path, password, bytes_per_second=86427531)
+
+    assert (result.get("failed"), read_tree(tmp_path)) == (None, expected)
 
 
 @pytest.fixture
