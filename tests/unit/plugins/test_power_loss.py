@@ -11,13 +11,23 @@ import os
 import shutil
 import tarfile
 from dataclasses import asdict
-from types import SimpleNamespace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup as backup_action
-from ansible_collections.quorum.etcd.plugins.action import inventory_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._module import release_archive, scheduled_backup
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import (
+    expired_certificates,
+    host_lease,
+    member_binaries,
+    member_change,
+    member_data,
+    member_service,
+    release_archive,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.ca_files import write_cas
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.host_cleanup import clean_up
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.host_files import ensure
+from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._module.scheduled_jobs import main as run_job
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import store as archive_store
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age, backups
@@ -27,8 +37,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.host_
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import restore, writer
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import static_pod, unit_control
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.staged_files import Change
-from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _backup, _plaintext
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inventory_variables import save_variables
 
+from tests.integration.modules.driver import call_function
 from tests.support.age_keys import new_key
 from tests.support.disks import StrictDisk
 from tests.support.trees import locked, write_tree
@@ -98,7 +110,7 @@ def test_a_write_without_a_flush_is_lost(disk):
     assert disk.losses() == ["file"]
 
 
-@pytest.mark.parametrize("dest", ["opt/etcd/bin", None])
+@pytest.mark.parametrize("dest", ["opt/etcd/bin", ""])
 def test_binaries(disk, tmp_path, monkeypatch, dest):
     write_tree(tmp_path, {"etcd": b"binary" * 10_000})
     with tarfile.open(tmp_path / "etcd.tar", "w") as archive:
@@ -108,7 +120,7 @@ def test_binaries(disk, tmp_path, monkeypatch, dest):
     source = {"archive": tmp_path / "etcd.tar", "checksum": f"sha256:{file_digest(str(tmp_path / 'etcd.tar'))}"}
     with disk.loses_nothing():
         places = {"staging_dir": disk.root / "opt/etcd/bin/.staging", "dest": dest and disk.root / dest}
-        assert run_task("member_binaries", **source, **places).changed
+        assert call_function(member_binaries.unpack, **source, **places).changed
 
 
 def test_downloaded_archive(disk, monkeypatch):
@@ -121,7 +133,7 @@ def test_downloaded_archive(disk, monkeypatch):
 def host_files(root, mode="0644"):
     directories = [{"path": root / "etc/etcd/pki", "exclusive": True, **OWNER}, {"path": root / "var/data", **OWNER}]
     files = [{"path": root / "etc/etcd/pki/ca.crt", "content": "ca", "mode": mode, **OWNER}]
-    return run_task("etcd_host_files", directories=directories, files=files)
+    return call_function(ensure, directories=directories, files=files)
 
 
 def test_files_and_directories(disk):
@@ -144,7 +156,7 @@ def test_renamed_file_that_another_program_has_written(disk):
     with disk.loses_nothing():
         write_tree(disk.root, {"upload/etcd": b"new"})
         renames = [{"source": disk.root / "upload/etcd", "path": disk.root / "bin/etcd"}]
-        assert run_task("etcd_host_files", renames=renames).changed
+        assert call_function(ensure, renames=renames).changed
 
 
 def test_file_that_is_renamed_out_of_its_directory(disk):
@@ -194,32 +206,33 @@ def systemd(disk, monkeypatch):
 
 
 def test_links_of_a_unit(disk, systemd):
-    for state in ("enabled", "disabled"):
-        with disk.loses_nothing():
-            assert run_task("member_service", service="kv", state=state).changed
+    with disk.loses_nothing():
+        assert call_function(member_service.enable, service="kv").changed
+    with disk.loses_nothing():
+        assert call_function(member_service.stop, service="kv", disable=True).changed
 
 
 def test_record_of_dependents(disk, systemd):
     systemd.active.update(("kv", "other"))
     systemd.bound_by["kv"] = "other.service"
-    for state in ("dependents_recorded", "dependents_started"):
+    for function in (member_service.record_dependents, member_service.start_dependents):
         with disk.loses_nothing():
-            assert run_task("member_service", service="kv", state=state).ok
+            assert call_function(function, service="kv").ok
 
 
 def test_cleanup(disk, systemd):
-    run_task("member_service", service="kv", state="enabled")
+    call_function(member_service.enable, service="kv")
     write_tree(disk.root, {"data/member/snap/db": b"data", "etc/pki/peer.key": b"key"})
     paths = [disk.root / "data/member", disk.root / "etc/pki/peer.key"]
     with disk.loses_nothing():
-        assert run_task("host_cleanup", units=["kv"], paths=paths, if_empty=[disk.root / "etc/pki"]).changed
+        assert call_function(clean_up, units=["kv"], paths=paths, if_empty=[disk.root / "etc/pki"]).changed
 
 
 def test_cleanup_of_a_killed_run(disk):
     write_tree(disk.root, {"etc/peer.key": b"key"})
     with killed_before_its_flushes(disk):
-        run_task("host_cleanup", paths=[disk.root / "etc/peer.key"])
-    assert (run_task("host_cleanup", paths=[disk.root / "etc/peer.key"]).changed, disk.losses()) == (False, [])
+        call_function(clean_up, paths=[disk.root / "etc/peer.key"])
+    assert (call_function(clean_up, paths=[disk.root / "etc/peer.key"]).changed, disk.losses()) == (False, [])
 
 
 def test_what_other_programs_have_written_under_the_lease(disk, tmp_path):
@@ -229,11 +242,14 @@ def test_what_other_programs_have_written_under_the_lease(disk, tmp_path):
         write_tree(disk.root, {"bin/etcd": b"binary", "units/timers.target.wants/backup.timer": b"timer"})
         (disk.root / "etc/unfinished").unlink()
         lease = {"name": "etcd", "directory": tmp_path / "leases", "holder": asdict(ME)}
-        assert run_task("etcd_host_lease", **lease, state="absent", flush=flush).ok
+        assert call_function(host_lease.release, **lease, flush=flush).ok
 
 
-@pytest.mark.parametrize("last", ["committed", "rolled_back"])
-def test_each_state_of_a_change(disk, systemd, monkeypatch, last):
+@pytest.mark.parametrize(
+    ("last", "options", "error"),
+    [(member_change.commit, {}, None), (member_change.roll_back, {"cause": "it has failed"}, "rolled_back")],
+)
+def test_each_state_of_a_change(disk, systemd, monkeypatch, last, options, error):
     member = Member(monkeypatch, disk.root)
     member.systemd.enabled.clear()
     write_tree(disk.root, {"staging/unpacked/etcdctl": b"binary", "state/kv.uninstalled": b"", "pki/other": b""})
@@ -244,7 +260,7 @@ def test_each_state_of_a_change(disk, systemd, monkeypatch, last):
     with disk.loses_nothing():
         assert member.start().changed
     with disk.loses_nothing():
-        assert member.change(last, cause="it has failed").error == (last if last == "rolled_back" else None)
+        assert member.change(last, **options).error == error
 
 
 def staged_change(root):
@@ -322,14 +338,14 @@ def test_restore(disk, restoring, monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(os, "lchown", lambda path, *_owner: os.chmod(path, 0o700 | os.stat(path).st_mode))
     with disk.loses_nothing():
-        assert control(restoring.layout, "restored", restoring.member.identity).changed
+        assert control(restoring.layout, member_service.activate_restored, restoring.member.identity).changed
 
 
-@pytest.mark.parametrize("rerun", ["restored", "joined", "etcd_snapshot_restore"])
+@pytest.mark.parametrize("rerun", [member_service.activate_restored, member_service.join, restore.restore])
 def test_data_of_a_killed_run(disk, restoring, monkeypatch, rerun):
     Systemd(monkeypatch, disk.root)
     identity = restoring.member.identity
-    if rerun == "joined":
+    if rerun is member_service.join:
         control(restoring.layout, rerun, identity)
         wal = os.path.join(restoring.layout.wal, writer.WAL_NAME)
         renames = [(wal, f"{wal}.tmp")]
@@ -341,7 +357,7 @@ def test_data_of_a_killed_run(disk, restoring, monkeypatch, rerun):
     with disk.loses_nothing():
         for path, temporary in renames:
             os.rename(temporary, path)
-        if rerun == "etcd_snapshot_restore":
+        if rerun is restore.restore:
             assert restore.restore(restoring).was_in_place
         else:
             assert control(restoring.layout, rerun, identity).ok
@@ -350,10 +366,10 @@ def test_data_of_a_killed_run(disk, restoring, monkeypatch, rerun):
 def test_fence_and_join(disk, restoring, monkeypatch):
     Systemd(monkeypatch, disk.root)
     with disk.loses_nothing():
-        assert run_task("member_service", state="fenced", data_dir=disk.root / "new/data").changed
+        assert call_function(member_service.fence, data_dir=disk.root / "new/data").changed
     restore.stage(restoring)
     with disk.loses_nothing():
-        assert control(restoring.layout, "joined", (2, 7)).changed
+        assert control(restoring.layout, member_service.join, (2, 7)).changed
 
 
 @pytest.mark.parametrize("has_links", [True, False])
@@ -363,13 +379,13 @@ def test_data_that_is_set_aside(disk, monkeypatch, has_links):
         cross_file_systems(monkeypatch, "link", "")
     with disk.loses_nothing():
         paths = {"data_dir": disk.root / "data", "wal_dir": disk.root / "disk/wal"}
-        assert run_task("member_data", **paths, keep_as="-kept").changed
+        assert call_function(member_data.keep, **paths, suffix="-kept").changed
 
 
 def test_deleted_copy_of_a_defragmentation(disk):
     write_tree(disk.root, {"member/snap/db": b"data", "member/snap/db.tmp.1": b"copy"})
     with disk.loses_nothing(), locked(disk.root / "member/snap/db"):
-        assert run_task("member_data", data_dir=disk.root, remove_leftovers=True).changed
+        assert call_function(member_data.remove_leftovers, data_dir=disk.root).changed
 
 
 @pytest.mark.parametrize("rehearse_with", [None, "/opt/etcd"])
@@ -423,7 +439,7 @@ def test_backup_on_the_controller(disk, tmp_path, monkeypatch, recipients):
     (disk.root / "plaintext").mkdir()
     monkeypatch.setattr(_plaintext, "_own", lambda: disk.root / "plaintext")
     monkeypatch.setattr(_plaintext, "remove_leftovers", lambda: None)
-    monkeypatch.setattr(backup_action, "check_recipients", lambda _recipients: None)
+    monkeypatch.setattr(_backup, "check_recipients", lambda _recipients: None)
     monkeypatch.setattr(age, "encrypt", lambda source, target, _recipients: shutil.copyfile(source, target))
     options = {"dest": disk.root / "backups/orders", "recipients": recipients}
     action = fake_action(
@@ -470,7 +486,7 @@ def test_cas(disk):
     directory = disk.root / "cas/orders"
     copies = {f"{directory}/signing/ca.{kind}": f"{directory}/ca.{kind}" for kind in ("key", "crt")}
     with disk.loses_nothing():
-        assert run_task("ca_files", directory=directory, directory_mode="0755", mode="0600").changed
+        assert call_function(write_cas, directory=directory, directory_mode="0755", mode="0600").changed
     with disk.loses_nothing():
         assert create_ca(directory / "prepared", directory=directory / "prepared").changed
     for options in (
@@ -480,7 +496,7 @@ def test_cas(disk):
         {"copies": copies},
     ):
         with disk.loses_nothing():
-            assert run_task("ca_files", mode="0600", **options).changed
+            assert call_function(write_cas, mode="0600", **options).changed
 
 
 def test_ca_of_a_killed_run_is_flushed_before_it_signs(disk):
@@ -492,7 +508,9 @@ def test_ca_of_a_killed_run_is_flushed_before_it_signs(disk):
 def test_renewed_certificate(disk):
     write_tree(disk.root, {"peer.crt": LEAF.encode()})
     with disk.loses_nothing():
-        assert run_task("expired_certificates", paths=[disk.root / "peer.crt"], renewals={LEAF: PAIR.cert}).changed
+        assert call_function(
+            expired_certificates.install, paths=[disk.root / "peer.crt"], renewals={LEAF: PAIR.cert}
+        ).changed
 
 
 def test_client_files(disk, tmp_path):
@@ -514,21 +532,16 @@ def test_monitoring_files(disk):
         assert record("reports.write_monitoring_files", state, copy=copy).outcome == "ok"
 
 
-def save_variables(directory, monkeypatch):
-    monkeypatch.setattr(inventory_variables.ActionBase, "run", lambda *_arguments: {})
-    action = object.__new__(inventory_variables.ActionModule)
-    action._task = SimpleNamespace(check_mode=False)
-    arguments = {"directory": str(directory), "groups": {"etcd": {"etcd_cluster_name": "orders"}}, "hosts": {}}
-    action.validate_argument_spec = lambda **_options: (None, arguments)
-    return action.run()["changed"]
+def adopt(directory):
+    return save_variables(str(directory), {"etcd": {"etcd_cluster_name": "orders"}}, {}, check_mode=False)["changed"]
 
 
-def test_variables_of_an_adoption(disk, monkeypatch):
+def test_variables_of_an_adoption(disk):
     with disk.loses_nothing():
-        assert save_variables(disk.root, monkeypatch)
+        assert adopt(disk.root)
 
 
-def test_variables_of_a_killed_adoption(disk, monkeypatch):
+def test_variables_of_a_killed_adoption(disk):
     with killed_before_its_flushes(disk):
-        save_variables(disk.root, monkeypatch)
-    assert (save_variables(disk.root, monkeypatch), disk.losses()) == (False, [])
+        adopt(disk.root)
+    assert (adopt(disk.root), disk.losses()) == (False, [])

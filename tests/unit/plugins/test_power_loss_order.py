@@ -6,11 +6,12 @@
 import contextlib
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.host_cleanup import clean_up
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import restore, writer
 
+from tests.integration.modules.driver import call_function
 from tests.support.disks import StrictDisk, entries_below
 from tests.support.trees import write_tree
-from tests.unit.plugins.module_utils._module.host_tasks import run_task
 from tests.unit.plugins.module_utils._operations.restore.test_replacement import SEPARATE_WAL, over_old_data
 from tests.unit.plugins.test_power_loss import staged_change
 
@@ -53,5 +54,5 @@ def test_paths_are_deleted_in_their_order(disk):
     for name in ("data", "units"):
         (disk.root / name / "file").mkdir(parents=True)
     disk.settle()
-    run_task("host_cleanup", paths=[disk.root / "data/file", disk.root / "units/file"])
+    call_function(clean_up, paths=[disk.root / "data/file", disk.root / "units/file"])
     assert "data/file" not in surviving_when(disk, lambda live: "units/file" not in live)

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Retention
-from ansible_collections.quorum.etcd.plugins.module_utils._module import member_backups
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.member_backups import store_replay
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import catalog
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import remove_outdated
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.encrypted import Identity, decrypt_into
@@ -26,6 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.re
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._observation import all_backups
 
+from tests.integration.modules.driver import call_function
 from tests.support.age_keys import new_key
 
 
@@ -110,10 +111,9 @@ def test_a_new_replay_result_is_saved_once_and_not_under_the_name_of_its_backup(
     result = only_backup(stored, "n1")
     members = only_backup(stored, "n2").record.members
     record = {**snapshot_data(read_snapshot(result.path)._replace(members=members)), "replay": result.record.replay}
-    params = {"state": "stored", "path": record.pop("path"), "directory": str(tmp_path / "new"), "record": record}
-    params["is_temporary"] = False
-    changes = [member_backups._run_operation(params, check_mode)["changed"] for check_mode in (True, False, False)]
-    (saved,) = catalog.all_backups(params["directory"])
+    arguments = {"path": record.pop("path"), "directory": str(tmp_path / "new"), "record": record}
+    changes = [call_function(store_replay, check_mode, **arguments).changed for check_mode in (True, False, False)]
+    (saved,) = catalog.all_backups(arguments["directory"])
     assert changes == [True, True, False]
     assert Path(saved.path).name == "2026-12-31T06-42-10Z.until-8.f4105fc2.db"
     assert saved.record == result.record._replace(members=members)

@@ -5,15 +5,16 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import subprocess
 import sys
 import time
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.sources import process_settings
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.x509 import read_certificate
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.ca_info import read_cas
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import (
@@ -28,8 +29,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.servi
     read_environment_file,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
+from ansible_collections.quorum.etcd.plugins.plugin_utils._bundle import job_program
 
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function, run_main
 
 
 def load(path):
@@ -78,7 +80,7 @@ def test_backup_conf_drives_a_backup(stored, run_backup, connections, snapshot, 
 def test_zipped_program_reads_and_versions_last_run(tmp_path, snapshot):
     """Without connection settings the backup fails, so the program carries the previous backup over."""
     archive, settings, status = tmp_path / "backup.pyz", tmp_path / "backup.conf", snapshot.with_name("last_run.json")
-    archive.write_bytes(program())
+    archive.write_bytes(base64.b64decode(job_program()))
     settings.write_text(json.dumps({"directory": str(snapshot.parent)}))
     previous = load(status)["newest"]
     assert subprocess.run([sys.executable, "-I", "-S", archive, settings], check=False).returncode == 1
@@ -99,7 +101,7 @@ def now(host, monkeypatch):
 
 
 def test_ca_directory_can_sign_and_matches_the_host(stored, host, now):
-    run = run_main("etcd_ca_info", {"path": str(stored / "ac6f989/ca")})
+    run = call_function(read_cas, path=stored / "ac6f989/ca")
     assert (run["exists"], run["problems"], run["keys"]) == (True, [], {"ca": "plain", "peer-ca": "plain"})
     assert run["bundles"] == {name: (host / f"pki/{name}.crt").read_text() for name in ("ca", "peer-ca")}
     # A different value would restart every member.

@@ -11,8 +11,9 @@ from pathlib import Path
 from unittest import mock
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.action import etcd_backup, etcd_host_lease
+from ansible_collections.quorum.etcd.plugins.action import etcd_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_findings, backups_on
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import host_lease
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import STAGING_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import (
     read_record,
@@ -23,7 +24,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_s
     read_last_run,
 )
 
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function, run_main
+from tests.unit.plugins.module_utils._module.host_tasks import fake_action, staging_in
+from tests.unit.plugins.plugin_utils._steps.arguments import cluster as steps
 
 NEWER, UNREADABLE = "format_too_new", "record_unreadable"
 # The `connections` fixture replaces the connection.
@@ -137,16 +140,15 @@ def test_retention_skips_and_reports_only_the_unusable_record(snapshot, record, 
 
 
 @both_codes
-def test_backup_to_the_controller_continues_with_a_warning(snapshot, record, code):
+def test_backup_to_the_controller_continues_with_a_warning(snapshot, record, tmp_path, code):
     metadata = {**json.loads(record.read_text()), "is_stale": False}
     spoil(record, code)
-    action = etcd_backup.ActionModule.__new__(etcd_backup.ActionModule)
-    action.context = "module"
-    action._connection, action._task = mock.Mock(fetch_file=shutil.copy), mock.Mock(check_mode=False)
-    action._execute_module = lambda **_given: {"snapshot": metadata, "rehearsed": False, "damaged_members": []}
-    arguments = {"staging": str(snapshot), "dest": str(snapshot.parent), "keep": 1}
+    staging = shutil.copy(snapshot, staging_in(tmp_path))
+    staged = mock.Mock(json={"snapshot": metadata, "rehearsed": False, "damaged_members": []})
+    options = {"dest": snapshot.parent, "keep": 1}
+    action = fake_action(etcd_backup.ActionModule, lambda **_given: staged, options, tmpdir=staging.parent)
     with mock.patch.object(etcd_backup, "Display") as display:
-        result = action._back_up(etcd_backup._parse_arguments(arguments), {})
+        result = action.execute({})
     assert set(snapshot.parent.glob("*.db")) - {Path(result["snapshot"]["path"])} == {snapshot}
     assert_reported(*display().warning.call_args.args, code, record)
 
@@ -191,24 +193,31 @@ def test_check_reports_an_unusable_last_run(snapshot, tmp_path, fields, code):
 
 @both_codes
 @pytest.mark.parametrize("check_mode", [False, True])
-@pytest.mark.parametrize("state", ["present", "renewed", "absent"])
+@pytest.mark.parametrize("function", [host_lease.take, host_lease.renew, host_lease.release])
 @pytest.mark.parametrize("name", ["held", "released"])
-def test_unusable_lease_is_never_changed(stored, name, state, check_mode, code):
+def test_unusable_lease_is_never_changed(stored, name, function, check_mode, code):
     path = stored / f"cc66e10/leases/{name}.lease"
     holder = json.loads(path.read_text())["holder"]
     before = spoil(path, code)
-    arguments = {"name": name, "directory": str(path.parent), "state": state, "holder": holder}
-    run = run_main("etcd_host_lease", arguments, check_mode)
+    run = call_function(function, check_mode, name=name, directory=path.parent, holder=holder)
     assert path.read_bytes() == before
-    if state == "absent":
+    if function is host_lease.release:
         assert run.ok
         assert_reported(run.warnings, code, path)
     else:
         assert run.refusal == code
         assert str(path) in run.message
-    # The action plugin neither waits nor turns the refusal into a warning.
-    action = mock.Mock(_task=mock.Mock(check_mode=check_mode), _request_lease=mock.Mock(side_effect=[run.json]))
-    assert etcd_host_lease.ActionModule._take_or_wait(action, {}) == run.json
+
+
+@both_codes
+@pytest.mark.parametrize("name", ["lease.take", "lease.warn"])
+def test_step_neither_waits_for_an_unusable_lease_nor_only_warns(stored, name, code):
+    path = stored / "cc66e10/leases/held.lease"
+    holder = json.loads(path.read_text())["holder"]
+    spoil(path, code)
+    refused = call_function(host_lease.take, name="held", directory=path.parent, holder=holder)
+    step = steps.record(name, steps.cluster(wait_for_run=44).context(), leases={}, host_lease=refused.json)
+    assert (step.result["refusal"]["code"], step.labels, step.leases) == (code, ["host_lease take"], {})
 
 
 def test_record_of_another_file_is_reported(snapshot, record):
