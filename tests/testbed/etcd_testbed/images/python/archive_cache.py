@@ -41,8 +41,9 @@ def cached(key, compile_code):
     return code
 
 
-def _compile_once(path, source):
-    return cached(path.rpartition(".zip")[2].encode() + source, lambda: _compile(path, source))
+def _compile_once(path, source, *module):
+    # Since Python 3.15, zipimport also passes the name of the module.
+    return cached(path.rpartition(".zip")[2].encode() + source, lambda: _compile(path, source, *module))
 
 
 def _exec_cached(source, *namespaces):
