@@ -14,10 +14,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_changes import Transaction
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_snapshot_restore import (
-    MIN_LEASE_TTL,
-    restore_member,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_snapshot_restore import restore_member
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 from etcd_testbed import Cluster, releases
@@ -60,22 +57,8 @@ def keys_served_from(data_dir, version, prefix, user=""):
 def restored(
     snapshot: Path, data_dir: Path, name: str = "n1", check_mode: bool = False, **options: Any
 ) -> dict[str, Any]:
-    given = {
-        "state": "restored",
-        "snapshot": str(snapshot),
-        "data_dir": str(data_dir),
-        "wal_dir": None,
-        "name": name,
-        "initial_cluster": URLS,
-        "initial_cluster_token": "orders",
-        "release": None,
-        "bump_revision": BUMP,
-        "min_lease_ttl": MIN_LEASE_TTL,
-        "origin": None,
-        "accept": [],
-        "replace": False,
-    }
-    return restore_member({**given, **options}, check_mode)
+    given = {"initial_cluster": URLS, "initial_cluster_token": "orders", "bump_revision": BUMP, **options}
+    return restore_member(snapshot=str(snapshot), data_dir=str(data_dir), name=name, check_mode=check_mode, **given)
 
 
 def refusal(*arguments, **options):

@@ -12,10 +12,11 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import encryption
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function
 from tests.support.age_keys import NEW_AGE, OLD_AGE, age_directory, new_key_of, new_ssh_key
 
 # The first run builds age.
@@ -93,7 +94,7 @@ def test_classic_and_post_quantum_recipients_cannot_be_mixed(keys):
 
 @only_old
 def test_the_host_with_an_old_age_is_named(keys):
-    result = run_main("member_backups", {"state": "checked", "recipients": listed("{quantum}", keys), "host": "db-7"})
+    result = call_function(member_backups.check_upload, recipients=listed("{quantum}", keys), host="db-7")
     assert result.refusal == "encryption_failed"
     assert all(word in result["msg"] for word in ("db-7", OLD_AGE, "1.3", "-pq=false"))
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import root_password_reset
 
 from etcd_testbed import Cluster
 from etcd_testbed.certificates import ca_of_testbed
@@ -15,7 +16,7 @@ from etcd_testbed.gateway import GatewayError
 from tests.support.differences import oldest_and_newest, one_of_each_minor, sampled_from
 from tests.support.timing import NEVER
 
-from .driver import Run, run_main
+from .driver import Run, call_function, run_main
 
 PASSWORD = "sesame-of-the-test"
 MARK = "quorum_etcd_unfinished"
@@ -188,7 +189,7 @@ def test_root_without_a_password_is_not_made(cluster: Cluster):
     assert users(cluster) == []
 
 
-def reset(cluster: Cluster, cluster_id: str, check_mode: bool = False, **options: Any) -> Run:
+def reset(cluster: Cluster, cluster_id: str, check_mode: bool = False) -> Run:
     leaf = ca_of_testbed().issue_cert("root@testbed.example", common_name="root")
     arguments = {
         **{name: cluster.connection[name] for name in ("endpoints", "ca_cert")},
@@ -196,12 +197,12 @@ def reset(cluster: Cluster, cluster_id: str, check_mode: bool = False, **options
         "cluster_id": cluster_id,
         "root_password": PASSWORD,
     }
-    return run_main("root_password_reset", {**arguments, **options}, check_mode)
+    return call_function(root_password_reset.reset, check_mode, **arguments)
 
 
 @pytest.mark.parametrize("version", sampled_from(one_of_each_minor("3.4")))
 @pytest.mark.etcd(size=3, tls=True)
-def test_the_password_is_changed_and_reset_while_a_member_is_down(cluster: Cluster, tmp_path):
+def test_the_password_is_changed_and_reset_while_a_member_is_down(cluster: Cluster):
     cluster_id = run_main("etcd_cluster_info", cluster.connection)["cluster_id"]
     assert not enable(cluster, previous_password="never-set")["password_changed"]
     cluster.live[-1].stop()
@@ -211,11 +212,8 @@ def test_the_password_is_changed_and_reset_while_a_member_is_down(cluster: Clust
     assert enable(cluster, **change).done == ["set_root_password"]
     assert not enable(cluster, **change).changed
 
-    payload = tmp_path / "AnsiballZ_root_password_reset.py"
-    payload.touch()
-    other = reset(cluster, "abc", _ansible_tmpdir=str(tmp_path))
-    assert other.json.get("refusal", {}).get("code") == "cluster_id_mismatch", other.json["msg"]
-    assert not payload.exists()
+    other = reset(cluster, "abc")
+    assert other.refusal == "cluster_id_mismatch", other
     assert reset(cluster, cluster_id, check_mode=True).changed
     assert logs_in(cluster, " second ")
     assert [reset(cluster, cluster_id).changed for _ in range(2)] == [True, False]

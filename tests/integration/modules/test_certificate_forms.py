@@ -13,12 +13,15 @@ import time
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.net.tls_handshake import probe_tls
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.tls_files import normalize
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.served_certificate import (
+    verify_served_certificates,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import is_usable_key_pair
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls import served_certificate
 
 from etcd_testbed import releases, waiting
 from etcd_testbed.ports import PORTS
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function, run_main
 from tests.support.certificate_forms import BOM, KINDS, NO_IDENTIFIERS, REPAIRABLE, UNUSABLE, USABLE, Pki
 from tests.support.differences import releases_of
 
@@ -95,7 +98,7 @@ def refusal(pki):
 
 def prove(pki, url, **options):
     certificates = [{**pki.options, "accepted_by": [url], **options}]
-    return run_main("etcd_served_certificate", {"certificates": certificates, "wait_timeout": 0, "request_timeout": 30})
+    return call_function(verify_served_certificates, certificates=certificates, wait_timeout=0, request_timeout=30)
 
 
 def assert_normalized_files_work(pki):
@@ -177,7 +180,7 @@ def test_own_name_may_resolve_to_a_loopback_address_without_a_listener(pki):
         url = peer.replace("127.0.0.2", "localhost")
         assert not prove(pki, url).ok
         options = {"certificates": [{**pki.options, "served_at": [url]}], "listen_urls": ["unix://a:0", client, peer]}
-        assert run_main("etcd_served_certificate", options).ok
+        assert call_function(verify_served_certificates, **options).ok
 
 
 def test_handshake_with_another_member_uses_the_source_address_of_etcd(pki, monkeypatch):

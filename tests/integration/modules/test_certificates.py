@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""New certificates in the hands of running members: what etcd makes of them, and what the modules say of it."""
+"""New certificates in the hands of running members: what etcd makes of them, and what the handshakes show."""
 
 from __future__ import annotations
 
@@ -10,9 +10,12 @@ from pathlib import Path
 
 import pytest
 import trustme
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.served_certificate import (
+    verify_served_certificates,
+)
 
 from etcd_testbed import Cluster
-from tests.integration.modules.driver import Run, run_main, untouched
+from tests.integration.modules.driver import Run, call_function, untouched
 from tests.support.differences import oldest_and_newest
 
 RELEASES = oldest_and_newest("3.4")
@@ -28,7 +31,7 @@ def proof(cluster: Cluster, wait_timeout: float = 0, **options) -> Run:
     files = cluster.client_certificates
     assert files
     one = {"certificate": str(files.server), "key": str(files.server_key), **options}
-    return run_main("etcd_served_certificate", {"certificates": [one], "wait_timeout": wait_timeout})
+    return call_function(verify_served_certificates, certificates=[one], wait_timeout=wait_timeout)
 
 
 def both_urls(cluster: Cluster) -> list[str]:

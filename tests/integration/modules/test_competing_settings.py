@@ -15,7 +15,7 @@ import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.sources import conflicting_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.evidence import HostProcess
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.instance import Host, find_instances
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_info
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import host_info
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_dir import inspect_data_dir
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery.host_files import HostFiles
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery.processes import etcd_processes
@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.proc 
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member.restart import running_directories
 
 from etcd_testbed import Cluster, releases, waiting
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function
 from tests.support.differences import one_of_each_minor
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive]
@@ -108,8 +108,8 @@ def systemd_with(pid):
 
 
 def inspected(pid, **options):
-    with mock.patch.object(etcd_host_info, "run_in_task", systemd_with(pid)):
-        return run_main("etcd_host_info", {"name": "n1", "peer_urls": [], **options})["host"]["past"]
+    with mock.patch.object(host_info, "run_in_task", systemd_with(pid)):
+        return call_function(host_info.describe_host, name="n1", peer_urls=[], **options)["host"]["past"]
 
 
 @pytest.mark.parametrize("name", CASES)

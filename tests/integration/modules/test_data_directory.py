@@ -146,7 +146,7 @@ def test_a_member_that_runs_is_said_to_run_and_its_answer_is_that_of_a_moment(st
 
 def test_the_module_returns_ids_as_etcd_writes_them(stopped):
     data_dir, wal_dir, _live = stopped
-    found = describe_data_dir({"data_dir": str(data_dir), "wal_dir": str(wal_dir), "count_keys": True})["directory"]
+    found = describe_data_dir(data_dir=str(data_dir), wal_dir=str(wal_dir), count_keys=True)["directory"]
     assert found["damaged"] == []
     assert found["members"][0]["id"] == found["member_id"] == f"{int(found['member_id'], 16):x}"
     assert found["database_keys"] > 40

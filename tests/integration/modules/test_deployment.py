@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The modules that the role decides with, on real clusters: what the hosts hold and who answers → the plan; and the
-gates.
-"""
+"""The role's decisions on real clusters: the plan, from what the hosts hold and who answers, and the gates."""
 
 from __future__ import annotations
 
@@ -13,36 +11,37 @@ from pathlib import Path
 from unittest import mock
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.cluster_plan import plan_deployment
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.host_info import describe_host
 
 from etcd_testbed import Cluster, Member
-from tests.integration.modules.driver import Run, run_main, untouched
+from tests.integration.modules.driver import Run, call_function, run_main, untouched
 from tests.support.next_steps import options_in
 from tests.support.timing import NEVER, on_first_wait
 
-QUICK = {"wait_timeout": 3, "request_timeout": 3}
-
 
 def found(member: Member, options: dict | None = None, **facts) -> dict:
-    """What etcd_host_info says of the member's host; whether its service runs is what the test bed knows, and of which
+    """What describe_host says of the member's host; whether its service runs is what the test bed knows, and of which
     release its program is, what a test says.
     """
-    run = run_main(
-        "etcd_host_info",
-        {
-            "name": member.name,
-            "peer_urls": [member.peer_url],
-            "client_urls": [member.client_url],
-            "data_dir": str(member.data_dir),
-            **(options or {}),
-        },
+    run = call_function(
+        describe_host,
+        name=member.name,
+        peer_urls=[member.peer_url],
+        client_urls=[member.client_url],
+        data_dir=member.data_dir,
+        **(options or {}),
     )
     assert run.ok, run
     return {**run["host"], "running": member.is_running, "release": None, **facts}
 
 
-def plan(cluster: Cluster, *hosts: dict, check_mode: bool = False, **options) -> Run:
-    connection = {**cluster.connection, "endpoints": [url for host in hosts for url in host["client_urls"]]}
-    return run_main("etcd_cluster_plan", {**connection, **QUICK, **options, "hosts": list(hosts)}, check_mode)
+def plan(cluster: Cluster, *hosts: dict, check_mode: bool = False, wait_timeout: float = 3, **options) -> Run:
+    endpoints = [url for host in hosts for url in host["client_urls"]]
+    connection = {**cluster.connection, "endpoints": endpoints, "request_timeout": 3}
+    return call_function(
+        plan_deployment, check_mode, connection=connection, hosts=hosts, wait_timeout=wait_timeout, **options
+    )
 
 
 def moves(run: Run) -> list[str]:
@@ -288,9 +287,8 @@ def test_an_address_that_takes_connections_rules_out_a_bootstrap(etcd_cluster):
 @pytest.mark.etcd(size=1, tls=True)
 def test_members_that_cannot_be_asked_are_told_from_members_that_are_silent(etcd_cluster):
     (member,) = etcd_cluster.members
-    run = run_main(
-        "etcd_cluster_plan", {"wait_timeout": NEVER, "endpoints": [member.client_url], "hosts": [found(member)]}
-    )
+    connection = {"endpoints": [member.client_url]}
+    run = call_function(plan_deployment, connection=connection, hosts=[found(member)], wait_timeout=NEVER)
     assert run.error == "tls_error"
 
 

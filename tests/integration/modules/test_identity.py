@@ -16,13 +16,14 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.cluster_plan import plan_deployment
 
 from etcd_testbed import Cluster, Member, releases, waiting
 from etcd_testbed.member import MemberExited
 from etcd_testbed.writer import Writer
 
 from ..client import servers
-from .driver import ensure, join, listed, run_main, untouched, voters, wait_listening, writable
+from .driver import call_function, ensure, join, listed, run_main, untouched, voters, wait_listening, writable
 
 DEFAULT_PEER_URL = "http://localhost:2380"
 
@@ -68,13 +69,12 @@ def info(endpoints: list[str], **options) -> tuple[bool, bool]:
 
 
 def refusals(endpoints: list[str], member: Member, folder: Path) -> dict[str, str | None]:
-    """The refusal code of each module that changes the cluster or stores a backup."""
+    """The refusal code of each module that changes the cluster or stores a backup, and of the role's plan."""
     host = {"name": member.name, "peer_urls": [member.peer_url], "data_dir": {"state": "absent"}, "running": False}
     tasks = {
         "etcd_alarm": {"state": "absent"},
         "etcd_authentication": {"root_password": "a long secret"},
         "etcd_backup": {"dest": str(folder), "staging": str(folder / "staged.db")},
-        "etcd_cluster_plan": {"hosts": [host]},
         "etcd_defrag": {},
         "etcd_downgrade": {"release": "3.6.16"},
         "etcd_gate": {"name": member.name, "state": "stoppable"},
@@ -85,9 +85,9 @@ def refusals(endpoints: list[str], member: Member, folder: Path) -> dict[str, st
         "etcd_snapshot": {"dest": str(folder / "snapshot.db")},
         "etcd_user": {"name": "alice", "user_password": "another secret"},
     }
-    runs = {
-        name: run_main(name, {"endpoints": endpoints, "request_timeout": 2, **task}) for name, task in tasks.items()
-    }
+    connection = {"endpoints": endpoints, "request_timeout": 2}
+    runs = {name: run_main(name, {**connection, **task}) for name, task in tasks.items()}
+    runs["plan_deployment"] = call_function(plan_deployment, connection=connection, hosts=[host])
     return {name: run.refusal or repr(run) for name, run in runs.items()}
 
 

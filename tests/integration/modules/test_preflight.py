@@ -17,13 +17,14 @@ from pathlib import Path
 
 import pytest
 import trustme
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_preflight
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import programs, scratch
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import trial
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
 from etcd_testbed import releases, waiting
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function
 from tests.support.ansible_playbook import COLLECTIONS
 from tests.support.differences import RELEASES
 
@@ -77,7 +78,7 @@ class Host:
             "client_cert": f"{self.folder}/client.crt",
             "client_key": f"{self.folder}/client.key",
         }
-        run = run_main("member_preflight", arguments | options, check_mode=True)
+        run = call_function(member_preflight.preflight, check_mode=True, **(arguments | options))
         assert set(self.folder.rglob("*")) == before
         assert not os.listdir(scratch.PARENTS[0])
         return run
@@ -243,8 +244,10 @@ def test_full_disk_skips_the_trial_with_a_warning(host, monkeypatch):
 def test_missing_systemd_analyze_is_a_warning(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.setattr(programs, "_DIRECTORIES", ())
-    run = run_main("member_preflight", {"service": "etcd", "unit": "[Unit]", "calendar": "daily"})
-    assert (run.changed, run.warnings.count("systemd-analyze")) == (False, 2)
+    unit = call_function(member_preflight.preflight, service="etcd", unit="[Unit]")
+    schedule = call_function(member_preflight.check_schedule, calendar="daily")
+    for run in (unit, schedule):
+        assert (run.changed, run.warnings.count("systemd-analyze")) == (False, 1)
 
 
 def test_killed_run_stops_etcd_and_the_next_run_cleans_up(host):

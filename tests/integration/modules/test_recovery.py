@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From a cluster that has lost its quorum to a new one, by the modules that the playbook `recover` runs."""
+"""From a cluster that has lost its quorum to a new one, by the functions that the playbook `recover` runs."""
 
 from __future__ import annotations
 
@@ -11,9 +11,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.recovery_plan import plan_recovery
 
 from etcd_testbed import Cluster, Member, releases
-from tests.integration.modules.driver import Run, run_main
+from tests.integration.modules.driver import Run, call_function, run_main
 from tests.support.ansible_playbook import run
 from tests.support.differences import oldest_and_newest, one_of_each_minor, sampled_from
 from tests.support.next_steps import options_in, step_of
@@ -27,9 +28,9 @@ def remains(member: Member) -> dict[str, Any]:
 
 def plan(cluster: Cluster, reached: list[Member], **options: Any) -> Run:
     """The plan where only these hosts can be reached, and only their endpoints are known."""
-    endpoints = [member.client_url for member in reached]
+    connection = {"endpoints": [member.client_url for member in reached], "request_timeout": 2}
     hosts = [remains(member) for member in reached]
-    return run_main("etcd_recovery_plan", {"hosts": hosts, "endpoints": endpoints, "request_timeout": 2, **options})
+    return call_function(plan_recovery, connection=connection, hosts=hosts, **options)
 
 
 def save(cluster: Cluster, survivor: Member, path: Path, **options: Any) -> Run:

@@ -25,6 +25,7 @@ import trustme
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.runner import Request, run_requests
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import PARTIAL_SUFFIX
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _bundle
 
 from etcd_testbed import Cluster
 from etcd_testbed.certificates import ca_of_testbed
@@ -52,11 +53,22 @@ def command_lines() -> set[bytes]:
     return found
 
 
-def holding_secrets(folder: Path) -> list[str]:
+def options_to_write_key(path: Path) -> dict[str, str]:
+    """The options with which the role has host_functions write KEY to a file."""
+    mine = {"owner": getpass.getuser(), "group": grp.getgrgid(os.getegid()).gr_name}
+    args = {"files": [{"path": str(path), **mine}], "secrets": {str(path): KEY}}
+    request = Request(name="host_files.ensure", args=args, check_mode=False, required=True)
+    return {
+        "sources": _bundle.function_sources(["host_files"]),
+        "request": _bundle.encode({"requests": [request], "context": "playbook", "logs": False}),
+    }
+
+
+def holding_secrets(folder: Path, secrets: tuple[bytes, ...]) -> list[str]:
     return sorted(
         str(path.relative_to(folder))
         for path in folder.rglob("*")
-        if path.is_file() and any(secret in path.read_bytes() for secret in TELLING)
+        if path.is_file() and any(secret in path.read_bytes() for secret in secrets)
     )
 
 
@@ -65,15 +77,16 @@ def test_no_secret_is_in_a_command_line_or_in_a_file_that_is_left(tmp_path_facto
     """Among the files is the log of Ansible with all that it prints at its most talkative."""
     # Ansible creates a socket in TMPDIR, whose path must be short.
     tmp_path = tmp_path_factory.mktemp("secrets")
-    mine = {"owner": getpass.getuser(), "group": grp.getgrgid(os.getegid()).gr_name}
-    key = str(tmp_path / "peer.key")
+    options = options_to_write_key(tmp_path / "peer.key")
+    # Anyone can decode the request.
+    secrets = (*TELLING, options["request"].encode())
     unreachable = {"endpoints": [f"http://{servers.free_address()}"], "username": "operator"}
     tasks = [
         {"quorum.etcd.etcd_cluster_info": {**unreachable, "password": "{{ password }}"}, "ignore_errors": True},
-        {"quorum.etcd.etcd_host_files": {"files": [{"path": key, **mine}], "secrets": {key: "{{ key }}"}}},
+        {"quorum.etcd.host_functions": {**options, "request": "{{ request }}"}},
     ]
     play = {"hosts": "localhost", "gather_facts": False, "vars_files": ["vault.yml"], "tasks": tasks}
-    (tmp_path / "vault.yml").write_text(yaml.safe_dump({"password": PASSWORD, "key": KEY}))
+    (tmp_path / "vault.yml").write_text(yaml.safe_dump({"password": PASSWORD, "request": options["request"]}))
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
     arguments = [str(tmp_path / "play.yml"), "-i", "localhost,", "-c", "local", "-vvvv", "--diff"]
     environment = {"TMPDIR": str(tmp_path / "tmp"), "ANSIBLE_LOG_PATH": str(tmp_path / "ansible.log")}
@@ -93,11 +106,11 @@ def test_no_secret_is_in_a_command_line_or_in_a_file_that_is_left(tmp_path_facto
 
     assert [task.outcome for task in playing.result()] == ["failed", "ok"]
     seen.add(python.with_suffix(".seen").read_bytes())
-    for module in (b"etcd_cluster_info", b"etcd_host_files"):
+    for module in (b"etcd_cluster_info", b"host_functions"):
         assert any(module in line for line in seen), "it was never seen to run"
-    assert not [line for line in seen if any(secret in line for secret in TELLING)]
-    assert "etcd_host_files" in (tmp_path / "ansible.log").read_text()
-    assert holding_secrets(tmp_path) == ["peer.key", "vault.yml"]
+    assert not [line for line in seen if any(secret in line for secret in secrets)]
+    assert "host_functions" in (tmp_path / "ansible.log").read_text()
+    assert holding_secrets(tmp_path, secrets) == ["peer.key", "vault.yml"]
 
 
 WITH_SECRETS: dict[str, dict[str, Any]] = {

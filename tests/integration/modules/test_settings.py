@@ -11,11 +11,11 @@ from unittest import mock
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.environment import environment_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings import problems
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_info
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import host_info
 
 from etcd_testbed import Cluster
 from etcd_testbed.member import Member
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 WAY = [ETCD_3_5, ETCD_3_6, ETCD_3_7]
@@ -76,8 +76,8 @@ def outdated(member: Member, release: str, settings: dict) -> list[str]:
         return 0, f"etcd Version: {release}\n", ""
 
     host = {"name": "n1", "peer_urls": [member.peer_url], "data_dir": str(member.data_dir), "settings": settings}
-    with mock.patch(f"{etcd_host_info.__name__}.run_in_task", run):
-        return run_main("etcd_host_info", host)["host"]["outdated"]
+    with mock.patch.object(host_info, "run_in_task", run):
+        return call_function(host_info.describe_host, **host)["host"]["outdated"]
 
 
 @pytest.mark.etcd(version=WAY[-1])

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import json
 import subprocess
@@ -15,8 +16,11 @@ from typing import Any
 
 import pytest
 import trustme
-from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.served_certificate import (
+    verify_served_certificates,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import supervisor
+from ansible_collections.quorum.etcd.plugins.plugin_utils._bundle import job_program
 
 from etcd_testbed import waiting
 from etcd_testbed.filling import fragment
@@ -25,7 +29,7 @@ from tests.integration.inventory_plugin.listing import InventoryFile
 from tests.support.next_steps import options_in, step_of
 from tests.support.tested_releases import ETCD_3_5
 
-from .driver import PATIENCE, UNHURRIED, Run, run_main
+from .driver import PATIENCE, UNHURRIED, Run, call_function, run_main
 from .grpc_layouts import LAYOUTS, Site, site_of
 
 Start = Callable[..., Site]
@@ -94,7 +98,7 @@ def test_status_backup_and_maintenance(start: Start, tmp_path: Path):
     assert succeeds(site, "etcd_snapshot", dest=str(tmp_path / "etcd.db"))["snapshot"]["revision"] == revision
 
     archive, settings, directory = tmp_path / "backup.pyz", tmp_path / "backup.conf", tmp_path / "backups"
-    archive.write_bytes(program())
+    archive.write_bytes(base64.b64decode(job_program()))
     directory.mkdir()
     connection = {**site.connection, **UNHURRIED}
     settings.write_text(json.dumps({"directory": str(directory), "keep": 1, "keep_days": 0, "connection": connection}))
@@ -184,7 +188,7 @@ def test_only_a_bad_certificate_is_blamed(start: Start, tmp_path: Path):
 
     def verify(certificate: str, key: str, **urls: list[str]) -> Run:
         check = {"certificate": certificate, "key": key, "ca_cert": site.connection["ca_cert"], **urls}
-        return run_main("etcd_served_certificate", {"certificates": [check], "wait_timeout": 0, **UNHURRIED})
+        return call_function(verify_served_certificates, certificates=[check], wait_timeout=0, **UNHURRIED)
 
     own = member.environment["ETCD_CERT_FILE"], member.environment["ETCD_KEY_FILE"]
     assert verify(*own, served_at=[member.client_url], accepted_by=[member.peer_url]).ok
