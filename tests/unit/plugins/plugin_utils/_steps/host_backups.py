@@ -8,9 +8,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._functions import memb
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
 
+def described(file=SNAPSHOT):
+    return member_backups.describe(path=str(file))
+
+
 def serving(file=SNAPSHOT):
     """Returns the answers by which every path that a step describes or fetches has the content of this file."""
     return {
-        "member_backups describe": lambda _call: member_backups.describe(path=str(file)),
+        "member_backups describe": lambda _call: described(file),
         "transfers stage_for_fetch": {"staged_file": str(file)},
     }

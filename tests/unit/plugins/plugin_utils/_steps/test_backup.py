@@ -28,13 +28,13 @@ def test_a_restore_continues_without_the_backup_of_a_broken_cluster_only(answer,
 
 def test_the_backup_before_a_restore_deletes_no_snapshot():
     args = play("backup.take", restoring(backup_dir="/b", backup_keep_days=1).context()).args("etcd_backup")
-    assert (args.get("keep"), args.get("keep_days")) == (None, None)
+    assert args["controller"]["retention"] == [None, None]
 
 
 @pytest.mark.parametrize(("variables", "keep"), [({}, None), ({"backup_keep": 7}, 7)])
 def test_the_controller_prunes_only_with_a_retention(variables, keep):
     args = play("backup.take", Run("backup", backup_dir="/b", **variables).context()).args("etcd_backup")
-    assert (args.get("keep"), args.get("keep_days")) == (keep, None)
+    assert args["controller"]["retention"] == [keep, None]
 
 
 @pytest.mark.parametrize(

@@ -43,7 +43,7 @@ def test_without_quorum_the_data_may_be_the_only_copy(status):
 
 def test_the_wiped_host_is_read_before_the_cluster_so_that_no_replica_is_ahead_of_it():
     calls = play("removal.plan_wipe", wiping()).calls[:2]
-    assert [(call.label, call.host) for call in calls] == [("member_data", "h3"), ("etcd_cluster_info", "h1")]
+    assert [(call.label, call.host) for call in calls] == [("member_data describe", "h3"), ("etcd_cluster_info", "h1")]
 
 
 def test_no_wipe_is_planned_for_data_that_cannot_be_read():

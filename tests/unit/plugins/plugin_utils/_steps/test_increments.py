@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 
-from tests.support.module_results import ARCHIVE, BUNDLE
+from tests.support.module_results import ARCHIVE, BUNDLE, STAGING
 from tests.support.next_steps import step_of
 from tests.unit.plugins.module_utils._core.role.data.test_deletions import DELETION
 from tests.unit.plugins.module_utils._core.role.data.test_key_restore import outcomes
@@ -16,7 +16,7 @@ from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
 from tests.unit.plugins.plugin_utils._steps.states import with_state
-from tests.unit.plugins.plugin_utils._steps.test_replay import GAP, replaying
+from tests.unit.plugins.plugin_utils._steps.test_replay import APPLY, COMPARE, GAP, SEARCH, replaying
 from tests.unit.plugins.plugin_utils._steps.test_restore_keys import selecting
 
 WITH_GAP = {"gap": "a file is missing", "known_index": 18}
@@ -32,33 +32,30 @@ def without_data(run):
 
 
 @pytest.fixture
-def step_with():
-    """Runs a step with these fields in the archive. `answers` are those of member_replay, by state."""
+def step_with(tmp_path):
+    """Runs a step with these fields in the archive. The other keywords are the answers to the calls that read a WAL."""
+    file = tmp_path / "bundle"
+    file.touch()
 
-    def run_step(run, fields=None, name="replay.apply", **answers):
+    def run_step(run, fields=None, name="replay.apply", applied=None, searched=None, compared=None):
         archive = {**ARCHIVE, **(fields or {})}
         source = run.shared["snapshot"]
         if source["host"]:
             with_state(run, source["host"], "increment", archive["last_index"])
         else:
-            bundle = {"archive": archive, "file": "/bundle", "copies": []}
+            bundle = {"archive": archive, "file": str(file), "copies": []}
             source["selection"] = {"bundle": bundle, "reason": "", "is_directory": False, "label": "", "states": []}
         run.shared["snapshot"]["snapshot"]["taken_at"] = utc_text(1000)
-        answers["collected"] = {"archive": archive}
-        return play(
-            name,
-            run.context(),
-            member_replay=lambda call: answers.get(call.args["state"], {}),
-            member_backups=serving(),
-            member_keys={"outcomes": outcomes(create=3)},
-        )
+        answers = {APPLY: applied or {}, SEARCH: searched or {}, COMPARE: compared or {}, **serving()}
+        planned = {"outcomes": outcomes(create=3)}
+        return play(name, run.context(), increments={"archive": archive}, member_keys=planned, **answers)
 
     return run_step
 
 
 def applied(step):
-    args = step.args("member_replay")
-    return args["last_index"], args["uses_wal"]
+    args = step.args(APPLY)
+    return args["last_index"], args["log"]["uses_wal"]
 
 
 @pytest.mark.parametrize(
@@ -82,15 +79,15 @@ def test_wal_continues_the_archive_if_it_has_more(step_with, until, end, fields,
     step = step_with(replaying(until, [end] * 3), fields)
 
     assert applied(step) == expected
-    assert step.args("member_replay")["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
+    assert step.args(APPLY)["log"]["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
 
 
 @pytest.mark.parametrize(("end", "expected"), [(20, (20, True)), (12, (15, False))])
 def test_deletions_are_searched_in_the_archive_and_in_a_wal_that_has_more(step_with, end, expected):
-    args = step_with(replaying("", [end] * 3, check_mode=True)).args("member_replay_search search")
+    args = step_with(replaying("", [end] * 3, check_mode=True)).args(SEARCH)
 
-    assert (args["last_index"], args["uses_wal"]) == expected
-    assert args["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
+    assert (args["last_index"], args["log"]["uses_wal"]) == expected
+    assert args["log"]["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
 
 
 @pytest.mark.parametrize(
@@ -162,17 +159,24 @@ def test_plan_has_the_entry_its_uncertainty_and_the_times_of_deletions(
 def test_increments_on_a_host_are_not_transferred_for_its_own_replay(step_with):
     step = step_with(replaying(holder="h2", check_mode=True))
 
-    assert [call.args["state"] for call in step.calls] == ["collected", "searched", "applied"]
+    assert step.labels == ["increments", SEARCH, APPLY]
     assert {call.host for call in step.calls} == {"h2"}
-    assert not step.args("increments")["request"]["stops_at_target"]
+    assert not step.args("increments")["stops_at_target"]
 
 
-@pytest.mark.parametrize("state", ["collected", "received"])
-def test_increments_are_staged_with_the_directories_of_the_member(step_with, state):
-    options = {"data_dir": "/srv/data", "wal_dir": "/srv/log"}
-    args = step_with(replaying(ends=(20, 9, 9), holder="h2", options=options)).args(f"member_replay {state}")
+def test_increments_stay_on_each_host_that_has_got_them(step_with):
+    step = step_with(replaying(ends=(20, 9, 9), holder="h2"))
 
-    assert (args["data_dir"], args["wal_dir"], args["keep_staged"]) == ("/srv/data", "/srv/log/wal", True)
+    kept = [staging.host for staging in step.stagings if staging.is_kept and staging.path == BUNDLE]
+    assert (step.args("increments")["staging"], kept) == (STAGING, ["h2", "h1"])
+
+
+def test_a_host_without_increments_of_the_cluster_keeps_no_file():
+    run = with_state(replaying(holder="h2"), "h2", "increment", 15)
+
+    step = play("replay.apply", run.context(), increments={"archive": None})
+
+    assert (step.args(APPLY)["log"]["archived"], step.stagings[0].is_kept) == (None, False)
 
 
 def test_increments_go_to_the_host_with_the_longest_wal(step_with):
@@ -181,7 +185,8 @@ def test_increments_go_to_the_host_with_the_longest_wal(step_with):
     (received,) = step.all("transfers verify_copy")
     (fetched,) = [call for call in step.all("transfers stage_for_fetch") if call.args["path"] == BUNDLE]
     assert (fetched.host, received.host) == ("h2", "h1")
-    assert (received.args["src"], received.args["sha256"]) == (fetched.args["dest"], ARCHIVE["sha256"])
+    assert received.args["sha256"] == ARCHIVE["sha256"]
+    assert received.upload == next(staging.fetched for staging in step.stagings if staging.fetched)
 
 
 @pytest.mark.parametrize(("end", "outcome"), [(12, "later_writes_exist"), (20, "ok")])

@@ -6,7 +6,6 @@
 import shlex
 import shutil
 import stat
-from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import key_restore
@@ -28,20 +27,15 @@ from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
 from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SHA256, SNAPSHOT
 from tests.unit.plugins.plugin_utils._steps.test_protections import backup
-from tests.unit.plugins.plugin_utils._steps.test_replay import GAP, replays
+from tests.unit.plugins.plugin_utils._steps.test_replay import APPLY, GAP, from_wals, replays
 from tests.unit.plugins.plugin_utils._steps.test_restore_keys import selecting
 
 HISTORY = {**EMPTY_HISTORY, "deletions": [DELETION], "first_revision": 9, "last_revision": 20, "begins_at": 1000}
 
 
-def sending(content=None):
-    """Returns the answer of member_keys, which fetches the sample snapshot or else this content."""
-
-    def answer(call):
-        Path(call.args["dest"]).write_bytes(content or SNAPSHOT.read_bytes())
-        return {"snapshot": snapshot_data(read_snapshot(str(SNAPSHOT)))}
-
-    return answer
+def sending(file=SNAPSHOT):
+    """Returns the answer of member_keys.save, which describes the sample snapshot and stages this file."""
+    return {"snapshot": snapshot_data(read_snapshot(str(SNAPSHOT))), "staged_file": str(file)}
 
 
 def save(directory, answer=None, **options):
@@ -112,16 +106,16 @@ def test_an_unusable_directory_is_refused_before_the_snapshot(directory, code):
 
 
 def test_a_password_in_the_checksum_does_not_cost_the_history(tmp_path):
-    def answer(call):
-        snapshot = sending()(call)["snapshot"]
-        return {"snapshot": {**snapshot, "sha256": "********" + snapshot["sha256"][3:]}}
+    answer = sending()
+    answer["snapshot"]["sha256"] = "********" + SHA256[3:]
 
     assert read_snapshot(save(tmp_path, answer).result["path"]).sha256 == SHA256
 
 
 def test_a_damaged_transfer_leaves_no_file(tmp_path):
-    damaged = SNAPSHOT.read_bytes()[:-32] + bytes(32)
-    assert (save(tmp_path, sending(damaged)).outcome, files_in(tmp_path)) == ("snapshot_damaged", [])
+    damaged, directory = tmp_path / "damaged.db", tmp_path / "backups"
+    damaged.write_bytes(SNAPSHOT.read_bytes()[:-32] + bytes(32))
+    assert (save(directory, sending(damaged)).outcome, files_in(directory)) == ("snapshot_damaged", [])
 
 
 def test_check_mode_takes_no_snapshot_and_urges_a_real_run(tmp_path):
@@ -138,8 +132,8 @@ def test_a_selection_without_a_source_is_told_to_save_the_history(tmp_path):
 
 def plan(run, planned=None, history=None, **answers):
     answers = {
-        "member_replay": replays(),
-        "member_backups": serving(),
+        **replays(),
+        **serving(),
         "member_keys plan": {"outcomes": outcomes(create=1), **(planned or {})},
         "member_keys search": {"found": history or EMPTY_HISTORY},
         **answers,
@@ -160,8 +154,8 @@ def test_the_revision_must_be_in_the_snapshot(compacted, revision, outcome):
 
 @pytest.mark.parametrize("check_mode", [False, True])
 def test_a_revision_needs_neither_a_wal_nor_a_replay(check_mode):
-    step = plan(selecting("h3", restore_revision="3", check_mode=check_mode), member_replay=GAP)
-    assert (step.outcome, step.all("member_replay"), step.all("member_keys search")) == ("ok", [], [])
+    step = plan(selecting("h3", restore_revision="3", check_mode=check_mode), **from_wals(GAP))
+    assert (step.outcome, step.all(APPLY), step.all("member_keys search")) == ("ok", [], [])
     assert (step.args("member_keys")["path"], step.args("member_keys")["revision"]) == (ON_HOST, 3)
 
 
@@ -174,7 +168,7 @@ def test_the_controller_selects_the_keys_of_the_revision(tmp_path):
     sent = []
 
     def answer(call):
-        with open(call.args["src"], "rb") as file:
+        with open(call.upload, "rb") as file:
             sent.extend(record.key for record in spool.read_records(file))
         return {}
 
@@ -199,7 +193,7 @@ def test_the_collectors_of_the_history_and_of_the_wal_count(in_history, in_wal, 
         selecting("h3", restore_revision="3"),
         {"owned": [owned]},
         {**EMPTY_HISTORY, "collectors": in_history},
-        member_replay={"found": {"collectors": in_wal}},
+        member_replay_search={"found": {"collectors": in_wal}},
     )
     assert ((step.outcome, len(step.warnings)), step.args("member_keys search")["revision"]) == (expected, 3)
 
@@ -213,11 +207,11 @@ def test_check_mode_lists_the_deletions_and_writes_in_the_history():
 
 
 def listing(wal, history=HISTORY):
-    answers = {"member_replay": wal, "member_backups": serving(), "member_keys": {"found": history}}
+    answers = {**wal, **serving(), "member_keys": {"found": history}}
     return play("restore_keys.list_deletions", selecting("h3", restore_keys=[]).context(), **answers)
 
 
-@pytest.mark.parametrize(("wal", "warnings"), [(replays(), 0), (GAP, 1)])
+@pytest.mark.parametrize(("wal", "warnings"), [(replays(), 0), (from_wals(GAP), 1)])
 def test_the_history_of_a_backup_is_listed_with_or_without_a_wal(wal, warnings):
     step = listing(wal)
     (command,) = commands_in(step.shown[-1])
@@ -226,7 +220,7 @@ def test_the_history_of_a_backup_is_listed_with_or_without_a_wal(wal, warnings):
 
 
 def test_the_list_still_fails_if_the_members_have_another_history():
-    assert listing({"difference": "another term"}).outcome == "wal_mismatch"
+    assert listing(from_wals({"difference": "another term"})).outcome == "wal_mismatch"
 
 
 @pytest.mark.parametrize(
@@ -235,6 +229,6 @@ def test_the_list_still_fails_if_the_members_have_another_history():
 )
 def test_a_series_that_begins_with_the_history_may_have_begun_earlier(first_revision, until, last_index, has_note):
     group = {**DELETION, "until": until, "last_index": last_index}
-    step = listing(GAP, {**HISTORY, "first_revision": first_revision, "deletions": [group]})
+    step = listing(from_wals(GAP), {**HISTORY, "first_revision": first_revision, "deletions": [group]})
     comments = [line for line in step.shown[-1].splitlines() if line.startswith("    # ") and "Keys" not in line]
     assert (len(comments) > 1) == has_note

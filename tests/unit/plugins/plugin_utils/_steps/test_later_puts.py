@@ -25,7 +25,7 @@ from tests.unit.plugins.module_utils._core.role.data.test_key_restore import out
 from tests.unit.plugins.module_utils._core.role.runs import Run
 from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import ScriptedBucket, damage
 from tests.unit.plugins.module_utils._operations.archive.test_known_states import deny_listing
-from tests.unit.plugins.plugin_utils._steps.host_backups import serving
+from tests.unit.plugins.plugin_utils._steps.host_backups import described
 from tests.unit.plugins.plugin_utils._steps.states import with_logs, with_state
 from tests.unit.plugins.plugin_utils._steps.test_replay import GAP
 from tests.unit.plugins.plugin_utils._steps.test_restore_keys import LOST
@@ -42,6 +42,7 @@ class Week:
         self.live = StoredHistory()
         self.live.revision = 50
         self.live.put("other")
+        self.saved = folder / "live.db"
         self.on_host = folder / "host"
         self.on_host.mkdir()
 
@@ -65,7 +66,9 @@ class Week:
         with_state(run, "h1", "database", 20, 60, cluster_id)
         answers = {
             "member_replay_search search": list(searches),
-            "member_backups": self._serve,
+            "member_backups list_backups": self._list,
+            "member_backups describe": lambda call: described(self._file(call)),
+            "transfers stage_for_fetch": lambda call: {"staged_file": str(self._file(call))},
             "member_keys save": self._save,
             "member_keys plan": {"outcomes": outcomes(create=1)},
             **dict(answers),
@@ -77,18 +80,19 @@ class Week:
         run.shared["snapshot"] = step("restore_source.verify").result
         return step("restore_keys.plan")
 
-    def _serve(self, call):
-        path = call.args.get("path", "")
-        if call.args["state"] != "listed":
-            return serving(self.on_host / Path(path).name)(call)
-        file = str(self.on_host / Path(path).name) if path.startswith("/host/") else ""
+    def _file(self, call):
+        return self.on_host / Path(call.args["path"]).name
+
+    def _list(self, call):
+        file = str(self._file(call)) if call.args.get("path", "").startswith("/host/") else ""
         listing = build_listing(str(self.on_host), file) if call.host == "h2" else build_listing("")
         backups = [{**backup, "path": f"/host/{Path(backup['path']).name}"} for backup in listing["backups"]]
         return {**listing, "backups": backups}
 
-    def _save(self, call):
-        append_checksum(self.live.save(Path(call.args["dest"])))
-        return {"snapshot": snapshot_data(read_snapshot(call.args["dest"]))}
+    def _save(self, _call):
+        file = self.live.save(self.saved)
+        append_checksum(file)
+        return {"snapshot": snapshot_data(read_snapshot(file)), "staged_file": file}
 
 
 @pytest.fixture

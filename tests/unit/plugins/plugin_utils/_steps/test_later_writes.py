@@ -108,11 +108,11 @@ def test_the_hosts_and_the_controller_are_searched(tmp_path):
     states = [KnownState(kind, "/path", "")._asdict() for kind in ("backup", "database")]
 
     first, second = (
-        play("replay.read_logs", run.context(host), member_replay={"logs": [log(1, 20)], "states": states})
+        play("replay.read_logs", run.context(host), member_logs={"logs": [log(1, 20)], "states": states})
         for host in ("h1", "h2")
     )
 
-    assert [step.args("member_replay")["backup_dirs"] for step in (first, second)] == [
+    assert [step.args("member_logs")["backup_dirs"] for step in (first, second)] == [
         ["/saved", "/backups"],
         ["/saved"],
     ]
@@ -129,7 +129,7 @@ def test_a_recovery_gets_the_states_until_it_has_stopped_the_members(after_stop,
 
 
 def test_a_recovery_reads_no_records_of_restores():
-    assert "restores" not in play("replay.read_logs", recovering().context()).args("member_replay")
+    assert "restores" not in play("replay.read_logs", recovering().context()).args("member_logs")
 
 
 def test_the_new_cluster_replaces_its_source_and_what_the_hosts_had():

@@ -209,7 +209,7 @@ def test_a_backup_before_a_change_is_refused_with_the_plan(backs_up, outcome):
     for run, plan in plans:
         step = play("plan.cluster", marked(run).context(), cluster_plan=plan)
         assert (step.outcome, step.result["changed"]) == (outcome, not backs_up)
-    state = marked(stopped(backup_before_change=backs_up)).context(status=default_result("etcd_cluster_info", {}))
+    state = marked(stopped(backup_before_change=backs_up)).context(status=default_result("etcd_cluster_info", ""))
     assert play("uninstall.check", state).outcome == outcome
 
 
@@ -314,7 +314,7 @@ def test_playbooks_without_moves_show_their_removals():
     assert removed(identified(with_timers(Run("backup", requests_plaintext=True)))) == [("encryption", [])]
     remove = with_timers(Run("remove", True, member="n3", **PROTECTED))
     assert ("backup", ["h3"]) in removed(play("removal.check", remove.context(status=remove.plan)))
-    state = with_timers(stopped(**PROTECTED)).context(status=default_result("etcd_cluster_info", {}))
+    state = with_timers(stopped(**PROTECTED)).context(status=default_result("etcd_cluster_info", ""))
     assert ("backup", list(HOSTS)) in removed(play("uninstall.check", state))
 
 
@@ -386,7 +386,7 @@ def test_a_timer_on_another_tools_cluster_needs_the_choice():
 
 def test_a_restore_without_the_choice_keeps_its_backup_on_the_controller():
     step = play("backup.take", Run("restore", backup_offsite_command=UPLOAD).context())
-    assert (step.outcome, step.calls[0].args["offsite_command"], len(step.warnings)) == ("ok", [], 1)
+    assert (step.outcome, step.calls[0].args["controller"]["offsite_command"], len(step.warnings)) == ("ok", [], 1)
 
 
 @pytest.mark.parametrize(

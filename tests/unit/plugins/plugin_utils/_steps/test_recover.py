@@ -9,11 +9,11 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.files import recovery_marker
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import recover
 
-from tests.support.module_results import default_result, error
+from tests.support.module_results import FREE, default_result, error
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import DATA, SNAPSHOT, restoring, with_password
-from tests.unit.plugins.plugin_utils._steps.test_restore import NO_ROOM, ROOM, STAGED, STOP
+from tests.unit.plugins.plugin_utils._steps.test_restore import STAGED, STOP
 
 
 @pytest.fixture
@@ -25,7 +25,7 @@ def recovering(**options):
     run = restoring("recover", recover_from="n2", **options)
     run.shared["recovery"] = {"action": "recover", "survivor": "n2", "database_only": False}
     for host in HOSTS:
-        run.of[host]["data_dir"] = default_result("etcd_data_dir_info", {})
+        run.of[host]["data_dir"] = default_result("etcd_data_dir_info", "")
     return run
 
 
@@ -47,7 +47,7 @@ def test_a_recovery_is_marked_even_if_the_controller_cannot_record_the_revision(
 def test_every_page_of_a_survivor_is_read_again_after_its_stop():
     assert play("recover.read_data_dir", recovering().context()).args("etcd_data_dir_info")["count_keys"]
     step = play("recover.stop_and_read", recovering().context())
-    assert (step.labels, "kill" in step.args(STOP)) == ([STOP, "etcd_data_dir_info"], False)
+    assert (step.labels, step.args(STOP)["kill"]) == ([STOP, "etcd_data_dir_info"], False)
 
 
 @pytest.mark.parametrize(
@@ -107,7 +107,7 @@ def test_with_recipients_only_an_encrypted_copy_reaches_the_backup_directory(sna
 
     monkeypatch.setattr(recover, "store_encrypted", store)
     step = save(f"{tmp_path}/b")
-    assert "/plaintext/" in step.args("etcd_backup")["dest"]
+    assert "/plaintext/" in step.args("etcd_backup")["controller"]["dest"]
     assert (step.result["snapshot"]["path"], step.result["file"]) == (f"{tmp_path}/b/age1.age", str(snapshot))
     assert (tmp_path / "b/.gitignore").exists()
     assert save(f"{tmp_path}/full").outcome == "path_unusable"
@@ -117,14 +117,15 @@ def test_with_recipients_only_an_encrypted_copy_reaches_the_backup_directory(sna
 def test_the_final_snapshot_of_a_real_run_replaces_that_of_the_trial(snapshot, check_mode):
     run = recovering(backup_dir="/b", check_mode=check_mode)
     run.shared["snapshot"]["snapshot"]["path"] = str(snapshot)
-    assert (play("recover.save_survivor", run.context()).labels, snapshot.exists()) == (["etcd_backup"], check_mode)
+    step = play("recover.save_survivor", run.context())
+    assert (step.labels, snapshot.exists()) == (["etcd_backup stage_backup"], check_mode)
 
 
 @pytest.mark.parametrize(
-    ("running", "free", "outcome"), [(["h3"], NO_ROOM, "too_little_room"), (["h3"], ROOM, "ok"), ([], NO_ROOM, "idle")]
+    ("running", "free", "outcome"), [(["h3"], 0, "too_little_room"), (["h3"], FREE, "ok"), ([], 0, "idle")]
 )
 def test_a_recovery_checks_the_space_while_a_member_still_runs(running, free, outcome):
     run = recovering()
     for host in HOSTS:
         run.host(host)["running"] = host in running
-    assert play("recover.require_recovery_space", run.context(), df=free).outcome == outcome
+    assert play("recover.require_recovery_space", run.context(), probes={"free": free}).outcome == outcome

@@ -19,10 +19,10 @@ from tests.support.module_results import merged, refused
 from tests.support.next_steps import step_of
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
-from tests.unit.plugins.plugin_utils._steps.host_backups import serving
+from tests.unit.plugins.plugin_utils._steps.host_backups import described
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT, with_state
-from tests.unit.plugins.plugin_utils._steps.test_replay import replaying, replays
-from tests.unit.plugins.plugin_utils._steps.test_restore import COPY, ROOM, STAGED
+from tests.unit.plugins.plugin_utils._steps.test_replay import APPLY, replaying, replays, wal_calls
+from tests.unit.plugins.plugin_utils._steps.test_restore import COPY, STAGED
 
 RESULT = hashlib.sha256(SNAPSHOT.read_bytes()).hexdigest()
 RESULT_REVISION = 4
@@ -56,12 +56,12 @@ def apply(run, intact=(), damaged=(), replaced=()):
     def answer(call):
         place = (call.host, call.args["path"])
         if place in intact:
-            return serving()(call)
+            return described()
         if place in replaced:
-            return merged(serving()(call), {"snapshot": {"sha256": "other"}})
+            return merged(described(), {"snapshot": {"sha256": "other"}})
         return refused("snapshot_damaged" if place in damaged else "path_unusable")
 
-    return play("replay.apply", run.context(), member_replay=replays(), member_backups=answer)
+    return play("replay.apply", run.context(), member_backups=answer, **replays())
 
 
 @pytest.mark.parametrize("evidence", ["records", "saved"])
@@ -118,7 +118,7 @@ def test_a_result_that_has_taken_the_place_of_its_backup_is_not_replayed():
 @pytest.mark.parametrize("origin", [None, {**ORIGIN, "until": "9"}, {**ORIGIN, "sha256": "other"}])
 def test_another_backup_or_target_is_replayed(origin):
     step = apply(restored(origin=origin))
-    assert (step.outcome, step.labels) == ("ok", ["member_replay"])
+    assert (step.outcome, step.labels) == ("ok", [APPLY])
 
 
 @pytest.mark.parametrize("evidence", ["records", "saved"])
@@ -127,7 +127,7 @@ def test_a_new_label_is_replayed(evidence):
     for host in HOSTS:
         run.of[host]["options"]["restore_again"] = "new"
     step = apply(run)
-    assert (step.outcome, step.labels) == ("ok", ["member_replay"])
+    assert (step.outcome, step.labels) == ("ok", [APPLY])
 
 
 @pytest.mark.parametrize(
@@ -137,7 +137,7 @@ def test_an_interrupted_restore_continues_with_any_intact_copy(intact, damaged):
     run = restored("saved", unfinished=True)
     earlier(run)["saved"].insert(0, {"path": "/other.db", "sha256": "other", "replay": ORIGIN})
     step = apply(run, [intact], damaged)
-    assert (step.all("member_replay"), step.result["snapshot"]["sha256"]) == ([], RESULT)
+    assert (wal_calls(step), step.result["snapshot"]["sha256"]) == ([], RESULT)
     assert (step.result["replay"]["host"], step.result["replay"]["origin"]) == (intact[0], ORIGIN)
     assert step.result["on_host"] == {"host": intact[0], "path": intact[1], "is_temporary": False}
 
@@ -164,7 +164,7 @@ def test_a_restore_has_begun_once_old_data_is_renamed(state, suffix, running, is
     run.host("h2")["data_dir"]["state"] = state
     run.of["h2"]["logs"]["logs"][0]["suffix"] = suffix
     step = apply(run, [("h2", COPY)])
-    assert (step.outcome, not step.all("member_replay")) == ("ok", is_resumed)
+    assert (step.outcome, not wal_calls(step)) == ("ok", is_resumed)
 
 
 @pytest.mark.parametrize(
@@ -190,9 +190,9 @@ def test_the_result_is_saved_on_one_host_and_recorded_on_each():
     record = {
         name: snapshot[name] for name in ("size", "sha256", "revision", "cluster_id", "taken_at", "is_stale", "members")
     }
-    saving = play("restore.stage", run.context("h2"), df=ROOM).args("member_backups")
+    saving = play("restore.stage", run.context("h2")).args("member_backups store_replay")
     source = {"path": COPY, "is_temporary": True}
-    assert saving == {"state": "stored", **source, "directory": "/saved", "record": {**record, "replay": ORIGIN}}
+    assert saving == {**source, "directory": "/saved", "record": {**record, "replay": ORIGIN}}
 
     recording = play("restore.record_revision", run.context("h3", staged_data={**STAGED, "cluster_id": "c2"}))
     file = recording.args("host_files")["files"][1]

@@ -9,7 +9,7 @@ import re
 
 import pytest
 
-from tests.support.module_results import REPLAYED, error, refused
+from tests.support.module_results import REPLAYED, STAGING, error, refused
 from tests.support.next_steps import step_of
 from tests.unit.plugins.module_utils._core.role.data.test_deletions import DELETION
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
@@ -25,6 +25,8 @@ from tests.unit.plugins.plugin_utils._steps.states import (
     with_state,
 )
 
+WAL_READERS = ("member_replay", "member_replay_search")
+APPLY, SEARCH, COMPARE = "member_replay", "member_replay_search search", "member_replay_search compare"
 GAP = refused("wal_incomplete")
 # A write that the sample snapshot lacks.
 OTHER_HISTORY = {"history": {"creation": "another digest"}}
@@ -39,15 +41,26 @@ def replaying(until="end", ends=(20, 20, 20), check_mode=False, options=None, ho
     return run
 
 
-def replays(**by_host):
-    def answer(call):
-        return by_host.get(call.host, {"found": {"deletions": [DELETION]}} if call.args["state"] == "searched" else {})
+def from_wals(answer):
+    """Returns this answer for every replay, search and comparison of a WAL."""
+    return dict.fromkeys(WAL_READERS, answer)
 
-    return answer
+
+def replays(**by_host):
+    """Returns the answers of these hosts' WALs. In any other WAL, a search finds a deletion."""
+
+    def answer(call):
+        return by_host.get(call.host, {"found": {"deletions": [DELETION]}} if call.matches(SEARCH) else {})
+
+    return from_wals(answer)
+
+
+def wal_calls(step):
+    return [call for call in step.calls if call.module in WAL_READERS]
 
 
 def apply(run, **by_host):
-    return play("replay.apply", run.context(), member_replay=replays(**by_host), member_backups=serving())
+    return play("replay.apply", run.context(), **replays(**by_host), **serving())
 
 
 @pytest.mark.parametrize(
@@ -56,29 +69,30 @@ def apply(run, **by_host):
 def test_earlier_wals_are_read_only_for_a_replay_or_an_interrupted_restore(until, state, is_read):
     run = replaying(until)
     run.host("h1")["data_dir"]["state"] = state
-    assert play("replay.read_logs", run.context()).args("member_replay")["with_earlier"] is is_read
+    assert play("replay.read_logs", run.context()).args("member_logs")["with_earlier"] is is_read
 
 
 def test_the_replay_describes_its_result_and_hides_the_hash_of_the_root_password():
-    step = apply(replaying())
-    (call,) = step.calls
-    assert (call.label, call.is_secret, step.result["key_count"] > 0) == ("member_replay", True, True)
+    root_hash = b"$2a$04$hash".hex()
+    step = apply(replaying(), h1={"contents": {"root_hash": root_hash}})
+    assert (step.labels, step.result["key_count"] > 0) == ([APPLY], True)
     assert "root_hash" not in str(step.result)
+    assert root_hash not in str(step.result)
 
 
 def test_the_next_wal_is_tried_and_the_result_replaces_the_backup():
     step = apply(replaying("14"), h1=GAP)
-    assert [(call.host, call.args["last_index"]) for call in step.all("member_replay")] == [("h1", 14), ("h2", 14)]
+    assert [(call.host, call.args["last_index"]) for call in wal_calls(step)] == [("h1", 14), ("h2", 14)]
     result = step.result
     assert (result["file"], result["on_host"]) == ("", {"host": "h2", "path": REPLAYED, "is_temporary": True})
     assert (result["snapshot"]["cluster_id"], result["snapshot"]["path"]) == ("c1", "/backups/monday.db")
     assert (result["replay"]["host"], result["replay"]["origin"]["until"]) == ("h2", "14")
 
 
-@pytest.mark.parametrize(("until", "states"), [("", ["searched"]), ("18", ["searched", "applied"])])
-def test_check_mode_prints_the_command_that_undoes_a_deletion(until, states):
+@pytest.mark.parametrize(("until", "labels"), [("", [SEARCH]), ("18", [SEARCH, APPLY])])
+def test_check_mode_prints_the_command_that_undoes_a_deletion(until, labels):
     step = apply(replaying(until, check_mode=True))
-    assert [call.args["state"] for call in step.all("member_replay")] == states
+    assert step.labels == labels
     assert "-e etcd_cluster_restore_until=14" in step.result["notes"]
 
 
@@ -94,12 +108,12 @@ def test_the_result_has_the_time_of_the_backup(taken_at, expected):
 
 def test_a_difference_is_refused_without_trying_another_wal():
     step = apply(replaying(), h1=refused("replay_differs"))
-    assert (step.outcome, [call.host for call in step.all("member_replay")]) == ("replay_differs", ["h1"])
+    assert (step.outcome, [call.host for call in wal_calls(step)]) == ("replay_differs", ["h1"])
 
 
 def test_the_accepted_codes_reach_the_replay():
     step = apply(replaying(options={"accept": ["replay_differs"]}))
-    assert step.args("member_replay")["accept"] == ["replay_differs"]
+    assert step.args(APPLY)["accept"] == ["replay_differs"]
 
 
 @pytest.mark.parametrize(("verified_index", "entries"), [(20, ["20"]), (14, ["14", "15", "20"]), (8, ["9", "20"])])
@@ -113,7 +127,7 @@ def test_the_replay_is_compared_with_every_member_of_the_same_term():
     run = replaying(ends=(20, 12, 12), checkpoint=STORED)
     run.of["h3"]["logs"]["logs"][0]["last_term"] = 2
     step = apply(run)
-    assert step.args("member_replay")["checkpoints"] == {"h1": STORED, "h2": STORED}
+    assert step.args(APPLY)["checkpoints"] == {"h1": STORED, "h2": STORED}
     assert not step.all("etcd_cluster_info")
 
 
@@ -128,8 +142,8 @@ def test_the_replay_is_compared_with_every_member_of_the_same_term():
 def test_the_status_of_a_running_member_covers_the_entries_that_changed_no_key(status, expected):
     run = replaying(in_use=True, checkpoint=STORED)
     info = {"members": [{"id": "a2", **status}]}
-    step = play("replay.apply", run.context(), member_backups=serving(), etcd_cluster_info=info)
-    assert step.args("member_replay")["checkpoints"] == {"h1": STORED, "h2": {**STORED, **expected}, "h3": STORED}
+    step = play("replay.apply", run.context(), **serving(), etcd_cluster_info=info)
+    assert step.args(APPLY)["checkpoints"] == {"h1": STORED, "h2": {**STORED, **expected}, "h3": STORED}
 
 
 def test_a_damaged_result_is_replayed_on_another_host_or_refused():
@@ -149,7 +163,7 @@ def test_a_damaged_result_is_replayed_on_another_host_or_refused():
 )
 def test_a_search_refuses_what_a_replay_would(answer, outcome):
     step = apply(replaying(check_mode=True), **dict.fromkeys(HOSTS, answer))
-    assert (step.outcome, step.labels) == (outcome, ["member_replay_search search"] * 3)
+    assert (step.outcome, step.labels) == (outcome, [SEARCH] * 3)
 
 
 @pytest.mark.parametrize(
@@ -165,20 +179,20 @@ def test_a_search_refuses_what_a_replay_would(answer, outcome):
 def test_the_host_of_the_backup_comes_first_unless_its_wal_lacks_entries(until, fields, host):
     run = replaying(until, (20, 20, 18), check_mode=True, holder="h3")
     run.of["h3"]["logs"]["logs"][0].update(fields)
-    assert {call.host for call in apply(run).all("member_replay")} == {host}
+    assert {call.host for call in wal_calls(apply(run))} == {host}
 
 
 def test_the_backup_of_a_host_is_fetched_once_for_the_other_wals():
     step = apply(replaying(holder="h2"), h2=GAP, h1=GAP)
-    fetched = step.args("transfers stage_for_fetch")["dest"]
-    sources = [(call.host, call.args.get("path"), call.args.get("src")) for call in step.all("member_replay")]
-    assert (step.outcome, sources) == ("ok", [("h2", ON_HOST, None), ("h1", None, fetched), ("h3", None, fetched)])
+    (fetched,) = [staging.fetched for staging in step.stagings if staging.fetched]
+    sources = [(call.host, call.args.get("path"), call.upload) for call in wal_calls(step)]
+    assert (step.outcome, sources) == ("ok", [("h2", ON_HOST, ""), ("h1", None, fetched), ("h3", None, fetched)])
 
 
 def test_a_host_without_a_binary_is_passed_over():
     run = replaying()
     run.observed("h1")["version"] = None
-    assert [call.host for call in apply(run).all("member_replay")] == ["h2"]
+    assert [call.host for call in wal_calls(apply(run))] == ["h2"]
 
 
 def test_a_wal_that_ends_earlier_is_offered_but_not_used():
@@ -206,7 +220,7 @@ def test_the_wal_of_another_cluster_is_not_read(until, outcome):
 def test_without_a_target_the_plan_only_says_what_a_replay_could_keep(end, failures, words):
     step = apply(replaying("", [end] * 3, check_mode=True), **failures)
     assert (step.result["file"], step.result["replay"], words in step.result["notes"]) == (str(SNAPSHOT), None, True)
-    assert "program" not in step.calls[0].args
+    assert set(step.labels) == {SEARCH}
 
 
 @pytest.mark.parametrize(("check_mode", "outcome"), [(True, "ok"), (False, "binary_unavailable")])
@@ -228,7 +242,7 @@ def test_the_plan_says_what_end_can_lose(fields, words):
 def test_the_logs_and_the_earlier_restores_are_read_from_the_paths_of_the_member():
     options = {"data_dir": "/data", "wal_dir": "/logs", "backup_host_dir": "/saved", "service": "events"}
     step = play("replay.read_logs", replaying(options=options).context())
-    assert step.args("member_replay") == {
+    assert step.args("member_logs") == {
         "data_dir": "/data",
         "wal_dir": "/logs/wal",
         "backup_dirs": ["/saved"],
@@ -247,18 +261,22 @@ def test_the_chosen_wal_is_replayed_with_the_paths_and_the_binary_of_its_host():
     options["data_dir"] = "/data2"
     options["desired"].update(custom_wal_dir="/logs2/wal", binary="/opt2/etcd")
     step = apply(run)
-    assert step.args("member_replay") == {
-        "data_dir": "/data2",
-        "wal_dir": "/logs2/wal",
-        "suffix": "-before-restore-1",
-        "src": str(SNAPSHOT),
+    (call,) = step.calls
+    assert (call.label, call.host, call.upload) == (APPLY, "h2", str(SNAPSHOT))
+    assert call.args == {
+        "log": {
+            "data_dir": "/data2",
+            "wal_dir": "/logs2/wal",
+            "suffix": "-before-restore-1",
+            "uses_wal": True,
+            "archived": None,
+        },
+        "staging": STAGING,
         "last_index": 14,
-        "state": "applied",
         "sha256": SHA256,
         "program": "/opt2/etcd",
         "only_keys": False,
         "harmless_size": 3 * 2**29,
-        "keep_staged": True,
         "checkpoints": {},
         "accept": [],
     }

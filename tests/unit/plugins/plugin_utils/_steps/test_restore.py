@@ -6,16 +6,16 @@
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients.clients import client_targets
 
-from tests.support.module_results import default_result, output
+from tests.support.module_results import default_result
 from tests.support.recorder import HELD
 from tests.unit.plugins.module_utils._core.role.clients.test_clients import CURRENT, with_clients
 from tests.unit.plugins.module_utils._core.role.instances import POD
 from tests.unit.plugins.plugin_utils._steps.checked import play
-from tests.unit.plugins.plugin_utils._steps.states import DATA, foreign, restoring, with_password
+from tests.unit.plugins.plugin_utils._steps.states import DATA, SHA256, SNAPSHOT, foreign, restoring, with_password
 
 STAGED = {**default_result("etcd_snapshot_restore", "staged"), "was_in_place": False}
 COPY = f"{DATA}/restore.snapshot"
-ROOM, NO_ROOM = output("Avail\n999999999"), output("Avail\n0")
+DESCRIBE, PLACE = "transfers describe_copy", "transfers place"
 STAGE, STOP, ACTIVATE = "etcd_snapshot_restore staged", "member_service stop", "member_service activate_restored"
 
 
@@ -25,31 +25,27 @@ def test_a_rehearsal_gets_the_binary_of_a_static_pod(image, labels):
 
 
 def test_the_new_data_is_staged_and_rehearsed():
-    step = play("restore.stage", restoring().context(), df=ROOM)
-    copy, staging = step.calls[2:]
-    assert (copy.module, copy.is_secret, copy.args["mode"], copy.args["dest"]) == (
-        "transfers place",
-        True,
-        "0600",
-        COPY,
-    )
+    step = play("restore.stage", restoring().context())
+    copy, staging = step.calls[1:]
+    assert (copy.label, copy.args["target"], copy.start) == (PLACE, COPY, staging.start)
     assert (staging.label, staging.args["rehearse_with"]) == ("etcd_snapshot_restore staged", "/usr/bin/etcd")
     assert staging.args["min_revision"] > 10**9
 
 
 def back_up_or_copy(host, run=None, **answers):
-    return play("restore.back_up_or_copy", (run or restoring(backup_dir="/b")).context(host), **{"df": ROOM, **answers})
+    return play("restore.back_up_or_copy", (run or restoring(backup_dir="/b")).context(host), **answers)
 
 
 def test_one_host_takes_the_backup():
     step = back_up_or_copy("h1")
-    assert (step.labels, step.result["backup_taker"], "snapshot" in step.result) == (["etcd_backup"], "h1", True)
+    assert step.labels == ["etcd_backup stage_backup"]
+    assert (step.result["backup_taker"], "snapshot" in step.result) == ("h1", True)
 
 
 def test_the_other_hosts_get_the_snapshot_during_the_backup():
     step = back_up_or_copy("h2")
-    assert (step.labels[-1], step.args("transfers place")["compare"], step.result["backup_taker"]) == (
-        "transfers place",
+    assert (step.labels, step.args(DESCRIBE)["checksum"], step.result["backup_taker"]) == (
+        [DESCRIBE, PLACE],
         False,
         "h1",
     )
@@ -57,8 +53,8 @@ def test_the_other_hosts_get_the_snapshot_during_the_backup():
 
 
 def test_the_copy_of_an_interrupted_run_outlasts_a_failed_backup():
-    step = back_up_or_copy("h2", stat={"stat": {"exists": True, "size": 1}})
-    assert (step.labels, step.leases["h2"].unused_snapshot, step.result["backup_taker"]) == (["stat"], "", "h1")
+    step = back_up_or_copy("h2", **{DESCRIBE: {"size": 1}})
+    assert (step.labels, step.leases["h2"].unused_snapshot, step.result["backup_taker"]) == ([DESCRIBE], "", "h1")
 
 
 def test_a_new_host_gets_the_snapshot_only_after_its_installation():
@@ -74,7 +70,7 @@ def test_the_first_host_has_its_own_options_for_a_backup_on_another_host():
     run.of["h1"]["observed"]["host"]["running"] = False
     step = back_up_or_copy("h1", run)
     (call,) = step.calls
-    assert (call.host, call.args["dest"], step.result["ran_on"]) == ("h2", "/first", "h2")
+    assert (call.host, call.args["controller"]["dest"], step.result["ran_on"]) == ("h2", "/first", "h2")
     assert [bool(back_up_or_copy(host, run).calls) for host in ("h2", "h3")] == [False, True]
 
 
@@ -86,15 +82,12 @@ def test_no_snapshot_is_copied_unless_it_is_restored(check_mode, planned):
     assert (step.calls, step.result["backup_taker"]) == ([], "h1")
 
 
-@pytest.mark.parametrize(("stat", "copy_count"), [({"exists": True, "size": 1}, 0), ({"exists": False}, 1)])
-def test_a_snapshot_is_copied_again_only_if_it_is_gone(stat, copy_count):
+@pytest.mark.parametrize(("size", "copy_count"), [(1, 0), (None, 1)])
+def test_a_snapshot_is_copied_again_only_if_it_is_gone(size, copy_count):
     leases = {"h1": HELD._replace(unused_snapshot=COPY)}
-    step = play("restore.stage", restoring().context(), leases=leases, df=ROOM, stat={"stat": stat})
-    assert (len(step.all("transfers place")), step.labels[-1], step.leases["h1"].unused_snapshot) == (
-        copy_count,
-        STAGE,
-        "",
-    )
+    step = play("restore.stage", restoring().context(), leases=leases, **{DESCRIBE: {"size": size}})
+    assert (len(step.all(PLACE)), step.labels[-1], step.leases["h1"].unused_snapshot) == (copy_count, STAGE, "")
+    assert not step.args(DESCRIBE)["checksum"]
 
 
 def test_an_unused_snapshot_is_deleted_when_the_run_fails():
@@ -107,23 +100,34 @@ def test_an_unused_snapshot_is_deleted_when_the_run_fails():
 def test_the_host_that_has_replayed_saves_the_staged_result(host, last):
     run, origin = restoring(backup_host_dir="/saved"), {"sha256": "ab", "until": "end"}
     run.shared["snapshot"].update(file="/temporary", replay={"host": "h2", "origin": origin, "last_index": 9})
-    step = play("restore.stage", run.context(host), df=ROOM)
-    assert (step.args("transfers place")["src"], step.labels[-1]) == ("/temporary", last)
+    step = play("restore.stage", run.context(host))
+    assert (step.all(PLACE)[0].upload, step.labels[-1]) == ("/temporary", last)
     assert [(one.args["path"], one.args["record"]["replay"]) for one in step.all("member_backups")] in (
         [],
         [(COPY, origin)],
     )
 
 
-def test_the_copy_of_an_interrupted_run_is_compared():
-    step = play("restore.stage", restoring().context(), df=ROOM, stat={"stat": {"exists": True, "size": 1}})
-    assert step.args("transfers place")["compare"] is True
+@pytest.mark.parametrize(("sha256", "labels"), [(SHA256, [DESCRIBE, STAGE]), ("other", [DESCRIBE, PLACE, STAGE])])
+def test_the_copy_of_an_interrupted_run_is_reused_only_if_it_is_the_same_file(sha256, labels):
+    run = restoring()
+    run.shared["snapshot"]["file"] = str(SNAPSHOT)
+    step = play("restore.stage", run.context(), **{DESCRIBE: {"size": 1, "sha256": sha256}})
+    assert (step.args(DESCRIBE)["checksum"], step.labels, len(step.stagings)) == (True, labels, labels.count(PLACE))
+    assert (step.outcome, step.result["cluster_id"]) == ("ok", STAGED["cluster_id"])
+
+
+def test_a_snapshot_that_has_vanished_from_the_controller_is_refused(tmp_path):
+    run = restoring()
+    run.shared["snapshot"]["file"] = str(tmp_path / "gone.db")
+    step = play("restore.stage", run.context(), **{DESCRIBE: {"size": 1, "sha256": SHA256}})
+    assert (step.outcome, step.labels) == ("path_unusable", [DESCRIBE])
 
 
 @pytest.mark.parametrize("name", ["restore.stage", "restore.back_up_or_copy"])
 def test_no_snapshot_is_copied_to_a_disk_that_it_would_fill(name):
-    step = play(name, restoring().context("h2"), df=NO_ROOM)
-    assert (step.outcome, step.all("transfers place")) == ("too_little_room", [])
+    step = play(name, restoring().context("h2"), **{DESCRIBE: {"free": 0}})
+    assert (step.outcome, step.all(PLACE)) == ("too_little_room", [])
 
 
 @pytest.mark.parametrize(
@@ -139,7 +143,7 @@ def test_the_first_host_of_a_real_run_records_the_revision_on_the_controller(tmp
 def test_a_client_is_asked_to_reload():
     run = with_clients("restore")
     (call,) = play("restore.request_reload", run.context(client=client_targets(run.context())[0])).calls
-    assert (call.host, call.args["request_reload"]) == ("cp1", True)
+    assert (call.host, call.label) == ("cp1", "client_files request_reload")
 
 
 def test_api_servers_are_stopped_and_started_with_another_tools_cluster():
@@ -189,7 +193,7 @@ def test_a_password_file_on_the_host_never_enables_authentication(is_enabled, fi
     run.shared["snapshot"]["snapshot"]["authentication"] = is_enabled
     state = run.context()
     state.desired["credentials"]["root_password_file"] = "/etc/password"
-    assert play("restore.stage", state, df=ROOM).args(STAGE).get("root_password_file") == file
+    assert play("restore.stage", state).args(STAGE).get("root_password_file") == file
 
 
 def test_a_client_must_be_able_to_read_the_restored_data():

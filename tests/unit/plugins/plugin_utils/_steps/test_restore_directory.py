@@ -23,7 +23,7 @@ from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
 from tests.unit.plugins.plugin_utils._steps.states import with_logs, with_password, with_state
 from tests.unit.plugins.plugin_utils._steps.test_increments import without_data
-from tests.unit.plugins.plugin_utils._steps.test_replay import replaying
+from tests.unit.plugins.plugin_utils._steps.test_replay import APPLY, from_wals, replaying
 
 
 @pytest.fixture
@@ -54,7 +54,7 @@ def continue_with(name, source, entry_point="restore", version="3.6.16", found=N
     run.shared["snapshot"] = verified.result
     for host in HOSTS:
         run.observed(host)["version"] = version
-    return play(name, on_new_hosts(run).context(), member_replay=found or {}, member_backups=serving())
+    return play(name, on_new_hosts(run).context(), **from_wals(found or {}), **serving())
 
 
 def commands_in(text):
@@ -107,8 +107,9 @@ def test_selected_backup_and_increments_are_replayed_without_another_search(buck
     damage(bucket.backups("n1")[-1])
     step = continue_with("replay.apply", bucket.root, restore_until="end")
 
-    args = step.args("member_replay")
-    assert (args["last_index"], args["uses_wal"], args["src"]) == (8, False, str(bucket.backups("n3")[-1]))
+    (call,) = step.all(APPLY)
+    assert (call.args["last_index"], call.args["log"]["uses_wal"]) == (8, False)
+    assert call.upload == str(bucket.backups("n3")[-1])
     assert step.result["snapshot"]["path"] in step.result["notes"]
     assert len(verify(bucket.root, restore_until="end")[1].warnings) == 1
 
@@ -168,7 +169,7 @@ def test_a_named_backup_is_continued_with_the_increments_of_all_hosts(bucket, ho
     bucket.increments("n2")[1].unlink()
     step = continue_with("replay.apply", bucket.backups(host)[-1], restore_until="end")
 
-    assert step.args("member_replay")["last_index"] == 8
+    assert step.args(APPLY)["last_index"] == 8
 
 
 @pytest.mark.parametrize("has_copy", [False, True])
@@ -192,12 +193,12 @@ def test_a_gap_leads_to_any_other_machine_with_the_end(bucket, has_copy):
 def test_backup_that_nothing_has_followed_is_the_end_unless_a_host_has_data(state, outcome):
     run = on_new_hosts(replaying())
     run.observed("h3")["host"]["data_dir"]["state"] = state
-    step = play("replay.apply", run.context(), member_backups=serving())
+    step = play("replay.apply", run.context(), **serving())
 
     assert step.outcome == outcome
     if outcome == "ok":
-        args = step.args("member_replay")
-        assert (args["last_index"], args["uses_wal"]) == (8, False)
+        args = step.args(APPLY)
+        assert (args["last_index"], args["log"]["uses_wal"]) == (8, False)
         assert run.shared["snapshot"]["time"] in step.result["notes"]
 
 

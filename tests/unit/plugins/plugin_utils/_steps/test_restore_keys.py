@@ -20,7 +20,7 @@ from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
 from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, with_backup, with_logs
 from tests.unit.plugins.plugin_utils._steps.test_protections import backup
-from tests.unit.plugins.plugin_utils._steps.test_replay import GAP, OTHER_HISTORY, replays
+from tests.unit.plugins.plugin_utils._steps.test_replay import APPLY, GAP, OTHER_HISTORY, SEARCH, from_wals, replays
 
 FILE = {"host": "h3", "path": PLANNED_WRITES, "is_temporary": True}
 
@@ -35,9 +35,9 @@ def plan(run, found=None, **by_host):
     return play(
         "restore_keys.plan",
         run.context(),
-        member_replay=replays(**by_host),
-        member_backups=serving(),
         member_keys={"outcomes": found or outcomes(create=3)},
+        **replays(**by_host),
+        **serving(),
     )
 
 
@@ -49,19 +49,19 @@ def write(planned, answer=None, manager="", **options):
 
 
 @pytest.mark.parametrize(
-    ("check_mode", "until", "states"),
+    ("check_mode", "until", "reads"),
     [
-        (False, "", ["searched"]),
-        (True, "", ["searched"]),
-        (False, "14", ["applied"]),
-        (True, "14", ["searched", "applied"]),
+        (False, "", [SEARCH]),
+        (True, "", [SEARCH]),
+        (False, "14", [APPLY]),
+        (True, "14", [SEARCH, APPLY]),
     ],
 )
-def test_the_wal_is_compared_with_the_backup_before_the_keys_are_planned(check_mode, until, states):
+def test_the_wal_is_compared_with_the_backup_before_the_keys_are_planned(check_mode, until, reads):
     step = plan(selecting("h3", check_mode=check_mode, restore_until=until))
     history = ["member_keys search"] if check_mode and not until else []
-    assert step.labels == [*(f"member_replay {state}" for state in states), *history, "member_keys plan"]
-    assert (step.result["file"], any(step.shown)) == (FILE, "searched" in states)
+    assert step.labels == [*reads, *history, "member_keys plan"]
+    assert (step.result["file"], any(step.shown)) == (FILE, SEARCH in reads)
     assert ("entry 14" in step.result["text"]) == bool(until)
 
 
@@ -128,7 +128,7 @@ def test_a_real_run_shows_why_no_wal_was_compared():
     assert "server_error" in plan(selecting(), **dict.fromkeys(HOSTS, error("server_error"))).shown[0]
 
 
-def test_the_module_decides_about_the_backup_of_another_cluster():
+def test_the_host_decides_about_the_backup_of_another_cluster():
     state = selecting(logs={"cluster_id": "c2"}).context()
     step = play("restore_keys.plan", state, member_keys=refused("other_cluster_backup"))
     assert (step.outcome, step.labels) == ("other_cluster_backup", ["member_keys plan"])
@@ -137,8 +137,8 @@ def test_the_module_decides_about_the_backup_of_another_cluster():
 def test_a_wal_that_a_restore_has_set_aside_needs_no_label():
     run = selecting(logs={"suffix": "-before-restore-1"}, restore_until="14")
     reading = play("replay.read_logs", run.context())
-    assert (reading.labels, reading.args("member_replay")["with_earlier"]) == (["member_replay"], True)
-    assert plan(run).args("member_replay")["suffix"] == "-before-restore-1"
+    assert (reading.labels, reading.args("member_logs")["with_earlier"]) == (["member_logs"], True)
+    assert plan(run).args(APPLY)["log"]["suffix"] == "-before-restore-1"
 
 
 @pytest.mark.parametrize("until", ["", "14"])
@@ -176,7 +176,7 @@ def test_the_source_is_fetched_from_a_host_that_cannot_connect(until, path):
     step = plan(run)
     fetching, planning = step.calls[1:]
     assert (fetching.host, fetching.args["path"], fetching.args["is_temporary"]) == ("h3", path, bool(until))
-    assert (planning.host, "src" in planning.args, step.result["file"]["host"]) == ("h1", True, "h1")
+    assert (planning.host, bool(planning.upload), step.result["file"]["host"]) == ("h1", True, "h1")
 
 
 @pytest.mark.parametrize("cluster_id", ["c1", "c2"], ids=["outline", "selected keys"])
@@ -245,7 +245,7 @@ def listing(answer=None, **options):
     run = with_logs(with_backup(Run("restore_keys", restore_from=ON_HOST, restore_keys=[], **options), "h3"))
     assert run.context().desired["read_only"]
     return play(
-        "restore_keys.list_deletions", run.context(), member_replay=answer or replays(), member_backups=serving()
+        "restore_keys.list_deletions", run.context(), **(from_wals(answer) if answer else replays()), **serving()
     )
 
 
@@ -253,7 +253,7 @@ def listing(answer=None, **options):
 def test_without_a_selection_the_deletions_are_only_listed(until, warnings):
     step = listing(restore_until=until, forget="etcd")
     assert (step.outcome, step.result["changed"]) == ("ok", False)
-    assert step.labels == ["member_replay_search search", "member_keys search"]
+    assert step.labels == [SEARCH, "member_keys search"]
     assert (len(commands_in(step.shown[0])), len(step.warnings)) == (1, warnings)
 
 
@@ -280,11 +280,11 @@ def test_owned_objects_need_another_collector_than_that_of_their_deletion(holder
         "restore_keys.plan",
         selecting("h3", restore_until="14", accept=accept).context(),
         member_keys={"outcomes": outcomes(create=1), "owned": [owned]},
-        member_backups=serving(),
-        **{"member_replay_search search": {"found": {"collectors": collectors or []}}},
+        **serving(),
+        **{SEARCH: {"found": {"collectors": collectors or []}}},
     )
     assert (step.outcome, len(step.warnings)) == expected
-    assert ("member_replay_search search" in step.labels) == (collectors is not None)
+    assert (SEARCH in step.labels) == (collectors is not None)
 
 
 LOST = {"keys": {"count": 1, "names": ["/sample/a"]}, "may_have_more": False, "until": 14, "left": NO_KEYS}
@@ -295,8 +295,8 @@ def plan_with_lost_puts(lost=LOST, **options):
         "restore_keys.plan",
         selecting("h3", **options).context(),
         member_keys={"outcomes": outcomes(create=1)},
-        member_backups=serving(),
-        **{"member_replay_search search": {"found": {"lost_puts": lost}}},
+        **serving(),
+        **{SEARCH: {"found": {"lost_puts": lost}}},
     )
 
 
@@ -305,7 +305,7 @@ def test_later_puts_are_refused_with_the_command_that_keeps_them(check_mode):
     step = plan_with_lost_puts(check_mode=check_mode, accept=["keys_differ"])
     (command,) = commands_in(step.shown[-1])
     assert (step.outcome, step.result["changed"]) == ("later_writes_exist", False)
-    assert {"member_keys plan", "member_replay"}.isdisjoint(step.labels)
+    assert {"member_keys plan", APPLY}.isdisjoint(step.labels)
     assert "deleted 1 key (/sample/a)" in step.result["msg"]
     assert "etcd_cluster_accept=keys_differ,later_writes_exist" in step.result["msg"]
     assert shlex.split(command)[-7::2] == [
@@ -346,7 +346,7 @@ CONFLICT = {"value": "node port 30080", "restored": "/a/old", "holder": "/a/new"
 def plan_with_conflict(count, **options):
     answer = {"outcomes": outcomes(create=count), "conflicts": [CONFLICT]}
     state = selecting("h3", **options).context()
-    return play("restore_keys.plan", state, member_replay=replays(), member_backups=serving(), member_keys=answer)
+    return play("restore_keys.plan", state, member_keys=answer, **replays(), **serving())
 
 
 @pytest.mark.parametrize(("variable", "value"), [("restore_until", "14"), ("restore_revision", "3")])

@@ -22,7 +22,6 @@ from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT, restoring, s
 from tests.unit.plugins.plugin_utils._steps.test_plan import RESTORE
 from tests.unit.plugins.plugin_utils._steps.test_recover import recovering
 from tests.unit.plugins.plugin_utils._steps.test_replay import apply, replaying
-from tests.unit.plugins.plugin_utils._steps.test_restore import ROOM
 
 NOW = 1_800_000_000
 LEASES = [{"ttl": 30, "key_count": 3}, {"ttl": 3600, "key_count": 40}]
@@ -36,7 +35,7 @@ def planned(monkeypatch, run, current_at, **answers):
 
 def staged_on_each_host(run):
     """The threshold and the origin, which must be the same on all hosts."""
-    calls = [play("restore.stage", run.context(host), df=ROOM).args("etcd_snapshot_restore") for host in HOSTS]
+    calls = [play("restore.stage", run.context(host)).args("etcd_snapshot_restore") for host in HOSTS]
     first, *others = ((args["min_lease_ttl"], args["origin"]) for args in calls)
     assert others == [first, first]
     return first

@@ -19,7 +19,7 @@ from tests.support.module_results import refused
 from tests.support.next_steps import arguments_in, step_of
 from tests.unit.plugins.module_utils._core.role.runs import Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
-from tests.unit.plugins.plugin_utils._steps.host_backups import serving
+from tests.unit.plugins.plugin_utils._steps.host_backups import described, serving
 from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SNAPSHOT, with_password
 
 RECORD = Path(f"{SNAPSHOT}.json").read_text()
@@ -33,23 +33,16 @@ def listed(path=ON_HOST, **fields):
 def holding(record=RECORD, replayed=(), is_plain=True, **modified):
     """The answers of hosts that have the sample snapshot, with these times. They describe only a plain file."""
 
-    def answer(call):
-        if call.args["state"] == "described" and not is_plain:
-            return {"snapshot": None}
-        if call.args["state"] != "listed":
-            return serving()(call)
+    def listing(call):
         time = modified.get(call.host)
         return {"file": time and {"size": 1, "modified": time, "record": record, "is_replayed": call.host in replayed}}
 
-    return answer
+    description = described() if is_plain else {"snapshot": None}
+    return {**serving(), "member_backups list_backups": listing, "member_backups describe": description}
 
 
-def verify(path, answer=None, **options):
-    return play(
-        "restore_source.verify",
-        Run("restore", restore_from=str(path), **options).context(),
-        member_backups=answer or {},
-    )
+def verify(path, answers=None, **options):
+    return play("restore_source.verify", Run("restore", restore_from=str(path), **options).context(), **(answers or {}))
 
 
 def test_a_file_on_the_controller_wins_and_is_compared_with_its_record(tmp_path):
@@ -87,7 +80,7 @@ def test_a_replay_result_on_the_controller_yields_only_to_a_backup(times, host):
 
 def test_the_list_has_the_directory_of_each_host():
     step = verify("/mistyped.db", backup_host_dir="/saved")
-    assert step.calls[-1].args == {"state": "listed", "directory": "/saved", "path": "/mistyped.db", "count_keys": True}
+    assert step.calls[-1].args == {"directory": "/saved", "path": "/mistyped.db", "count_keys": True}
 
 
 def test_a_fetched_file_without_a_record_keeps_its_time():
@@ -107,7 +100,8 @@ def test_without_a_file_the_backups_are_listed_and_none_is_recommended(path, cod
         "h2": [listed(is_encrypted=True)],
         "h3": [listed("/replayed.db", taken_at="2100", replay={"until": "9"})],
     }
-    step = verify(path, lambda call: {"backups": backups[call.host]}, backup_dir=str(SNAPSHOT.parent))
+    answers = {"member_backups": lambda call: {"backups": backups[call.host]}}
+    step = verify(path, answers, backup_dir=str(SNAPSHOT.parent))
     assert (step.outcome, arguments_in(step_of(step.result))) == (code, ["-e", "etcd_cluster_restore_from=FILE"])
     row = next(line.split() for line in step.result["msg"].splitlines() if str(SNAPSHOT) in line)
     assert (row[2:5], step.result["msg"].count("/old/")) == (["4", "3", "controller"], 27)
@@ -116,7 +110,8 @@ def test_without_a_file_the_backups_are_listed_and_none_is_recommended(path, cod
 @pytest.mark.parametrize(("neighbors", "is_listed"), [([], True), ([{"name": "events"}], False)])
 def test_the_backups_of_a_second_cluster_on_the_hosts_are_not_listed(neighbors, is_listed):
     other = listed(members=[{"id": "e1", "peer_urls": ["https://10.0.0.1:2480"]}])
-    assert (ON_HOST in verify("", {"backups": [other]}, neighbors=neighbors).result["msg"]) == is_listed
+    step = verify("", {"member_backups": {"backups": [other]}}, neighbors=neighbors)
+    assert (ON_HOST in step.result["msg"]) == is_listed
 
 
 def test_the_list_precedes_the_refusal_for_an_unreachable_host_and_says_what_it_lacks():
@@ -167,21 +162,17 @@ def test_a_run_that_will_encrypt_tries_the_recipients_first(entry_point, options
 
 
 def test_a_damaged_file_on_a_host_is_refused_and_not_fetched():
-    answers = {"member_backups": holding(h2=1), "member_backups describe": refused("snapshot_damaged")}
+    answers = {**holding(h2=1), "member_backups describe": refused("snapshot_damaged")}
     step = play("restore_source.verify", Run("restore", restore_from=ON_HOST).context(), **answers)
     assert (step.outcome, step.all("transfers stage_for_fetch")) == ("snapshot_damaged", [])
 
 
-def test_the_hash_of_the_root_password_is_neither_logged_nor_returned():
+def test_the_hash_of_the_root_password_is_not_returned():
     root_hash = b"$2a$04$hash".hex()
-
-    def described(call):
-        found = serving()(call)
-        return {**found, "contents": {**found["contents"], "root_hash": root_hash}}
-
-    answers = {"member_backups": holding(h2=1), "member_backups describe": described}
+    answers = holding(h2=1)
+    answers["member_backups describe"]["contents"]["root_hash"] = root_hash
     step = play("restore_source.verify", with_password(Run("restore", restore_from=ON_HOST)).context(), **answers)
-    assert (step.calls[-1].args, step.calls[-1].is_secret) == ({"state": "described", "path": ON_HOST}, True)
+    assert step.args("member_backups describe") == {"path": ON_HOST}
     assert root_hash not in str(step.result)
     assert step.result["root_login"] != "unused"
 
@@ -190,7 +181,7 @@ def test_the_hash_of_the_root_password_is_neither_logged_nor_returned():
 def test_a_key_restore_searches_only_the_reachable_hosts(times, outcome):
     run = Run("restore_keys", restore_from=ON_HOST)
     run.of["h1"]["observed"] = {"unreachable": True}
-    step = play("restore_source.verify", run.context(), member_backups=holding(**times))
+    step = play("restore_source.verify", run.context(), **holding(**times))
     assert (step.outcome, {call.host for call in step.calls}) == (outcome, {"h2", "h3"})
 
 

@@ -16,13 +16,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup imp
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.outline import load_outline
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.spool import read_records
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import snapshot_files
 
-from tests.support.module_results import PLANNED_WRITES, REPLAYED, error
-from tests.support.recorder import Recorder
+from tests.support.module_results import PLANNED_WRITES, REPLAYED, STAGING, error, refused
+from tests.support.recorder import FakeStaging, Recorder
 from tests.unit.plugins.module_utils._core.role.data.test_key_restore import outcomes
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
-from tests.unit.plugins.plugin_utils._steps.host_backups import serving
+from tests.unit.plugins.plugin_utils._steps.host_backups import described, serving
 from tests.unit.plugins.plugin_utils._steps.states import (
     ON_HOST,
     SNAPSHOT,
@@ -31,7 +32,7 @@ from tests.unit.plugins.plugin_utils._steps.states import (
     with_logs,
     with_state,
 )
-from tests.unit.plugins.plugin_utils._steps.test_restore import ROOM
+from tests.unit.plugins.plugin_utils._steps.test_replay import APPLY, SEARCH, WAL_READERS, replaying
 from tests.unit.plugins.plugin_utils._steps.test_restore_keys import selecting
 
 FORMS = {
@@ -91,10 +92,14 @@ class Restore:
             yield from (("restore.stage", host, "staged_data") for host in HOSTS)
 
     def _run_steps(self):
-        modules = ("member_backups", "member_replay", "member_keys", "transfers place")
-        answers = {"df": ROOM, **dict.fromkeys(modules, self._answer)}
+        files = (*WAL_READERS, "member_backups", "member_keys", "transfers place", "transfers stage_for_fetch")
+        answers = dict.fromkeys(files, self._answer)
         for name, host, variable in self._steps():
-            step = SharingRecorder(self.run.context(host)._variables, answers, ignore_errors=True).run(name)
+            step = SharingRecorder(self.run.context(host)._variables, answers, ignore_errors=True)
+            try:
+                step.run(name)
+            finally:
+                self.kept += [(staging.host, staging.path) for staging in step.stagings if staging.is_kept]
             self.run.shared[variable] = step.result
             if step.result.get("failed"):
                 self.outcome = step.outcome
@@ -106,23 +111,19 @@ class Restore:
             if isinstance(self.failure, Exception):
                 raise self.failure
             return self.failure
-        if "src" in call.args:
-            self.transfers.append(f"{content_of(call.args['src'])} to {call.host}")
-        if call.args.get("keep_staged"):
-            self.kept.append((call.host, REPLAYED if call.module == "member_replay" else PLANNED_WRITES))
-        if call.module == "member_backups":
-            return self._backups(call)
-        return {"outcomes": outcomes(create=1)} if call.module == "member_keys" else {}
-
-    def _backups(self, call):
-        if call.args["state"] == "listed":
+        if call.upload:
+            self.transfers.append(f"{content_of(call.upload)} to {call.host}")
+        if call.function == "list_backups":
             file = {"size": 1, "modified": 1, "record": "", "is_replayed": False}
             return {"file": file if call.host == self.holder else None}
-        is_result = call.args["path"] == REPLAYED
-        if call.args["state"] == "fetched":
-            assert os.stat(call.args["dest"]).st_mode & 0o777 == 0o600
-            self.transfers.append(f"{'result' if is_result else content_of(self.backup)} from {call.host}")
-        return serving(SNAPSHOT if is_result else self.backup)(call)
+        is_result = call.args.get("path") == REPLAYED
+        file = SNAPSHOT if is_result else self.backup
+        if call.function == "describe":
+            return described(file)
+        if call.function == "stage_for_fetch":
+            self.transfers.append(f"{'result' if is_result else content_of(file)} from {call.host}")
+            return {"staged_file": str(file)}
+        return {"outcomes": outcomes(create=1)} if call.module == "member_keys" else {}
 
 
 def content_of(path):
@@ -139,6 +140,13 @@ def content_of(path):
 
 @pytest.fixture(autouse=True)
 def _controller(tmp_path, monkeypatch):
+    fetch = FakeStaging.fetch
+
+    def fetch_privately(staging, path, size):
+        assert os.stat(path).st_mode & 0o777 == 0o600
+        fetch(staging, path, size)
+
+    monkeypatch.setattr(FakeStaging, "fetch", fetch_privately)
     monkeypatch.setattr(_plaintext, "_own", lambda: tmp_path / "plaintext")
     monkeypatch.setattr(_plaintext, "identity", lambda path, _action: _plaintext.Identity(path, str))
     monkeypatch.setattr(age, "decrypt", lambda _source, target, _key: shutil.copy(SNAPSHOT, target))
@@ -209,10 +217,10 @@ def test_only_the_backup_remains_after_a_success_and_after_any_failure(
 )
 def test_a_file_that_cannot_be_discarded_is_named_and_the_cleanup_continues(failure, monkeypatch):
     monkeypatch.setattr(_plaintext, "host_files", lambda: [["h2", REPLAYED], ["h3", PLANNED_WRITES]])
-    step = play("snapshot_files.clean_up", Run("restore").context(), member_backups=[failure, {}])
+    step = play("snapshot_files.clean_up", Run("restore").context(), transfers=[failure, {}])
     assert [(call.host, call.args) for call in step.calls] == [
-        ("h2", {"state": "discarded", "path": REPLAYED}),
-        ("h3", {"state": "discarded", "path": PLANNED_WRITES}),
+        ("h2", {"path": REPLAYED}),
+        ("h3", {"path": PLANNED_WRITES}),
     ]
     (warning,) = step.warnings
     assert (step.outcome, f"{os.path.dirname(REPLAYED)} on h2" in warning) == ("ok", True)
@@ -222,8 +230,32 @@ def test_a_file_that_cannot_be_discarded_is_named_and_the_cleanup_continues(fail
 def test_a_file_that_cannot_be_noted_is_discarded_at_once(until, path, monkeypatch):
     monkeypatch.setattr(_plaintext, "new_directory", lambda: os.mkdir("/proc/none"))
     step = play("restore_keys.plan", selecting("h2", restore_until=until).context())
-    discarded = [(call.host, call.args["path"]) for call in step.all("transfers discard")]
-    assert (step.outcome, discarded) == ("path_unusable", [("h2", path)])
+    stagings = [(staging.host, staging.path, staging.is_open, staging.is_kept) for staging in step.stagings]
+    assert (step.outcome, stagings) == ("path_unusable", [("h2", path, False, False)])
+
+
+@pytest.mark.parametrize(("excess", "labels"), [(0, [APPLY]), (1, ["transfers make_room", APPLY])])
+def test_only_a_large_upload_needs_a_check_of_the_disk_space(excess, labels, monkeypatch):
+    monkeypatch.setattr(snapshot_files, "_UNCHECKED_BYTES", SNAPSHOT.stat().st_size - excess)
+    step = Recorder(replaying().context()._variables).run("replay.apply")
+    assert (step.outcome, step.labels) == ("ok", labels)
+
+
+@pytest.mark.parametrize(("check_mode", "label"), [(False, APPLY), (True, SEARCH)])
+def test_a_host_without_room_for_the_upload_is_passed_over(check_mode, label, monkeypatch):
+    monkeypatch.setattr(snapshot_files, "_UNCHECKED_BYTES", 0)
+    answers = {"transfers make_room": lambda call: refused("too_little_room") if call.host == "h1" else {}}
+    step = Recorder(replaying(check_mode=check_mode).context()._variables, answers).run("replay.apply")
+    assert (step.outcome, [call.host for call in step.all(label)]) == ("ok", ["h2"])
+    assert {staging.uploaded for staging in step.stagings if staging.host == "h1"} == {""}
+
+
+def test_the_selected_keys_need_room_for_their_plan_too(monkeypatch):
+    monkeypatch.setattr(snapshot_files, "_UNCHECKED_BYTES", 0)
+    state = selecting(logs={"cluster_id": "c2"}, restore_revision="4").context()
+    step = SharingRecorder(state._variables).run("restore_keys.plan")
+    size = os.path.getsize(step.stagings[0].uploaded)
+    assert step.args("transfers make_room") == {"staging": STAGING, "size": 2 * size}
 
 
 @pytest.mark.parametrize(("hosts", "planned"), [(["h1"], ["n1"]), (HOSTS, [])], ids=["one host", "already restored"])
@@ -238,4 +270,4 @@ def test_a_snapshot_that_no_other_host_needs_is_not_fetched(hosts, planned):
 def test_a_fetched_snapshot_must_be_the_verified_one(suffix, outcome, tmp_path):
     (tmp_path / "backup").write_bytes(FORMS["snapshot"] + suffix)
     state = with_backup(restoring(), "h2").context()
-    assert play("snapshot_files.fetch", state, member_backups=serving(tmp_path / "backup")).outcome == outcome
+    assert play("snapshot_files.fetch", state, **serving(tmp_path / "backup")).outcome == outcome

@@ -3,11 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The arguments of a search in the WAL and of a key restore."""
 
-from unittest.mock import ANY
-
 import pytest
 
-from tests.support.module_results import PLANNED_WRITES, REPLAYED
+from tests.support.module_results import PLANNED_WRITES, REPLAYED, STAGING
 from tests.unit.plugins.module_utils._core.role.data.test_key_restore import outcomes
 from tests.unit.plugins.module_utils._core.role.instances import POD
 from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
@@ -19,13 +17,18 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
     foreign,
     record,
     set_options,
+    status_query,
 )
 from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SHA256, SNAPSHOT, with_backup, with_logs
 from tests.unit.plugins.plugin_utils._steps.test_key_history import sending
-from tests.unit.plugins.plugin_utils._steps.test_replay import STORED
+from tests.unit.plugins.plugin_utils._steps.test_replay import APPLY, SEARCH, STORED
 
 PATTERNS = ["/sample/a", "*c"]
 SELECTION = {"restore_from": ON_HOST, "restore_keys": PATTERNS}
+
+
+def log_of(host):
+    return {**data_of(host), "suffix": "-kept", "uses_wal": True, "archived": None}
 
 
 def plan(run, holder):
@@ -34,31 +37,26 @@ def plan(run, holder):
 
 def test_history_is_saved_with_the_credentials_of_the_query_host(tmp_path):
     state = cluster("restore_keys", backup_dir=str(tmp_path)).context("h2")
-    assert arguments(record("key_history.save", state, member_keys=sending()), "member_keys", "h1") == {
+    assert arguments(record("key_history.save", state, member_keys=sending()), "member_keys save", "h1") == {
         **connection("h1"),
-        "state": "saved",
-        "dest": ANY,
+        "staging": STAGING,
         "stall_timeout": 33,
     }
 
 
 def test_history_is_searched_for_the_selection_on_the_host_of_the_backup():
     step = plan(cluster("restore_keys", check_mode=True, **SELECTION), "h3")
-    assert arguments(step, "member_keys search", "h3") == {
-        "state": "searched",
-        "path": ON_HOST,
-        "patterns": PATTERNS,
-    }
+    assert arguments(step, "member_keys search", "h3") == {"path": ON_HOST, "patterns": PATTERNS}
 
 
-@pytest.mark.parametrize(("holder", "host", "source"), [("", "h1", {"src": ANY}), ("h3", "h3", {"path": ON_HOST})])
+@pytest.mark.parametrize(
+    ("holder", "host", "source"), [("", "h1", {"staging": STAGING}), ("h3", "h3", {"path": ON_HOST})]
+)
 def test_search_gets_the_selection_and_the_end_of_the_wal(holder, host, source):
     step = plan(cluster("restore_keys", check_mode=True, restore_until="14", **SELECTION), holder)
-    assert arguments(step, "member_replay_search search", host) == {
-        **data_of(host),
+    assert arguments(step, SEARCH, host) == {
+        "log": log_of(host),
         **source,
-        "state": "searched",
-        "suffix": "-kept",
         "last_index": 14,
         "committed": 20,
         "source_entry": 14,
@@ -67,20 +65,20 @@ def test_search_gets_the_selection_and_the_end_of_the_wal(holder, host, source):
 
 
 @pytest.mark.parametrize(
-    ("holder", "host", "source"), [("", "h1", {"src": str(SNAPSHOT)}), ("h3", "h3", {"path": ON_HOST})]
+    ("holder", "host", "source", "upload"), [("", "h1", {}, str(SNAPSHOT)), ("h3", "h3", {"path": ON_HOST}, "")]
 )
-def test_replay_is_pinned_to_the_verified_backup_and_stays_on_its_host(holder, host, source):
+def test_replay_is_pinned_to_the_verified_backup_and_stays_on_its_host(holder, host, source, upload):
     step = plan(cluster("restore_keys", restore_until="14", **SELECTION), holder)
-    assert arguments(step, "member_replay", host) == {
-        **data_of(host),
+    assert (step.all(APPLY)[0].upload, step.stagings[0].is_kept) == (upload, True)
+    assert arguments(step, APPLY, host) == {
+        "log": log_of(host),
         **source,
-        "state": "applied",
-        "suffix": "-kept",
+        "staging": STAGING,
         "last_index": 14,
         "sha256": SHA256,
         "program": f"/{host}/bin/etcd",
         "only_keys": True,
-        "keep_staged": True,
+        "harmless_size": 0,
         "checkpoints": {},
         "accept": ["version_bug"],
     }
@@ -89,20 +87,20 @@ def test_replay_is_pinned_to_the_verified_backup_and_stays_on_its_host(holder, h
 def test_running_members_are_asked_for_their_progress():
     run = with_backup(cluster("restore_keys", restore_until="end", **SELECTION), "")
     step = record("restore_keys.plan", with_logs(run, in_use=True, checkpoint=STORED).context("h2"))
-    assert arguments(step, "etcd_cluster_info", "h1") == {**connection("h1"), "expires_within_days": 0}
+    assert arguments(step, "etcd_cluster_info", "h1") == status_query("h1")
 
 
 def test_static_pod_replays_with_its_image():
     run = foreign("restore_keys", {"restore_until": "14", **SELECTION}, supervisor=POD, image="registry/etcd:3.6")
     run.observed("h3")["version"] = None
-    args = arguments(plan(run, "h3"), "member_replay", "h3")
+    args = arguments(plan(run, "h3"), APPLY, "h3")
     assert (args["image"], "program" in args) == ("registry/etcd:3.6", False)
 
 
 @pytest.mark.parametrize(
     ("holder", "until", "host", "source"),
     [
-        ("", "", "h1", {"src": ANY, "managers": {b"/registry/".hex(): ""}}),
+        ("", "", "h1", {"managers": {b"/registry/".hex(): ""}}),
         ("", "14", "h1", {"path": REPLAYED, "patterns": PATTERNS}),
         ("h3", "", "h3", {"path": ON_HOST, "patterns": PATTERNS, "sha256": SHA256}),
         ("h3", "14", "h3", {"path": REPLAYED, "patterns": PATTERNS}),
@@ -111,14 +109,15 @@ def test_static_pod_replays_with_its_image():
 def test_keys_are_planned_with_the_credentials_and_the_quota_of_the_writing_host(holder, until, host, source):
     run = cluster("restore_keys", restore_until=until, **SELECTION)
     set_options(run, host, {"settings": {"quota-backend-bytes": 123456789}})
-    assert arguments(plan(run, holder), "member_keys", host) == {
+    step = plan(run, holder)
+    assert (bool(step.calls[-1].upload), step.stagings[-1].is_kept) == ("managers" in source, True)
+    assert arguments(step, "member_keys plan", host) == {
         **connection(host),
         **WAITING,
         **source,
-        "state": "planned",
+        "staging": STAGING,
         "source": {"cluster_id": "c1", "member_ids": ["a1"], "revision": 4, "has_other_history": False},
         "quota": 123456789,
-        "keep_staged": True,
     }
 
 
@@ -129,10 +128,9 @@ def test_writes_are_limited_to_the_values_in_the_backup_of_this_run(takes_backup
     state = cluster("restore_keys", **SELECTION).context(
         "h2", key_plan=planned, backup_run={"snapshot": {"revision": 77}}
     )
-    assert arguments(record("restore_keys.write", state), "member_keys", "h3") == {
+    assert arguments(record("restore_keys.write", state), "member_keys write", "h3") == {
         **connection("h3"),
         **limit,
-        "state": "written",
         "path": PLANNED_WRITES,
         "managers": {"2f": "cp1"},
         "wait_timeout": 91,

@@ -3,8 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The arguments of the steps of `recover`."""
 
+from unittest.mock import ANY
+
 import pytest
 
+from tests.support.module_results import STAGING
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
     ACCEPT,
@@ -13,6 +16,7 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
     connection,
     data_of,
     record,
+    status_query,
 )
 from tests.unit.plugins.plugin_utils._steps.arguments.test_restores import with_snapshot
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
@@ -68,15 +72,18 @@ def test_survivor_is_saved_with_its_own_paths(tmp_path, database_only, is_trial,
         etcd_backup={"snapshot": {"path": str(SNAPSHOT)}},
     )
     assert arguments(step, "etcd_backup", "h3") == {
-        "recipients": [],
+        "staging": STAGING,
         "accept": ACCEPT,
         **connection("h3"),
         **data_of("h3"),
         **rehearsal,
-        "dest": "/controller/backups",
+        "controller": ANY,
         "database_only": database_only,
         "program": "/h3/bin/etcd",
     }
+    stored = step.args("etcd_backup")["controller"]
+    assert (stored["dest"], stored["recipients"], stored["rehearses"]) == ("/controller/backups", [], is_trial)
+    assert (stored["retention"], stored["offsite_command"]) == ([None, None], [])
 
 
 def test_resumed_recovery_queries_the_cluster():
@@ -85,7 +92,7 @@ def test_resumed_recovery_queries_the_cluster():
     run.observed("h1")["files"]["/var/lib/quorum-etcd/kv-h1.recovering"] = "checksum"
     run.observed("h1")["set_aside"] = ["/h1/data/member-before-restore"]
     step = record("recover.resume_recovery", run.context("h2"))
-    assert arguments(step, "etcd_cluster_info", "h1") == {**connection("h1"), "expires_within_days": 0}
+    assert arguments(step, "etcd_cluster_info", "h1") == status_query("h1")
 
 
 def test_finished_recovery_deletes_its_marker():

@@ -6,24 +6,21 @@
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import BUMP
 
-from tests.support.module_results import default_result, output, refused
+from tests.support.module_results import STAGING, default_result, refused
 from tests.unit.plugins.module_utils._core.role.instances import POD
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
     ACCEPT,
     arguments,
     cluster,
-    commands,
-    connection,
     data_of,
     foreign,
     record,
-    service_of,
+    status_query,
 )
 from tests.unit.plugins.plugin_utils._steps.states import restoring
 
 COPY = "/h2/data/restore.snapshot"
-ROOM = output("Avail\n999999999")
 STAGED = {
     **default_result("etcd_snapshot_restore", "staged"),
     "was_in_place": False,
@@ -44,29 +41,21 @@ def with_snapshot(run):
 
 
 def stage(run):
-    return record("restore.stage", with_snapshot(run).context("h2"), df=ROOM)
+    return record("restore.stage", with_snapshot(run).context("h2"))
 
 
-def test_snapshot_is_copied_to_the_data_disk_for_root_only():
+def test_snapshot_is_copied_to_the_data_disk():
     step = stage(cluster("restore"))
-    assert step.args("stat") == {"path": COPY, "get_checksum": False}
-    assert commands(step) == ["df --block-size=1 --output=avail /h2/data"]
-    assert arguments(step, "transfers place", "h2") == {
-        "src": "/plain.db",
-        "dest": COPY,
-        "owner": "root",
-        "group": "root",
-        "mode": "0600",
-        "compare": False,
-    }
+    assert arguments(step, "transfers describe_copy", "h2") == {"path": COPY, "directory": "/h2/data", "checksum": True}
+    assert arguments(step, "transfers place", "h2") == {"path": STAGING, "is_temporary": True, "target": COPY}
+    assert [(staging.uploaded, staging.is_kept) for staging in step.stagings] == [("/plain.db", False)]
 
 
 @pytest.mark.parametrize("is_temporary", [False, True])
 def test_host_of_the_snapshot_copies_its_own_file(is_temporary):
     run = with_snapshot(cluster("restore"))
     run.shared["snapshot"]["on_host"] = {"host": "h2", "path": "/own.db", "is_temporary": is_temporary}
-    assert arguments(record("restore.stage", run.context("h2"), df=ROOM), "member_backups", "h2") == {
-        "state": "placed",
+    assert arguments(record("restore.stage", run.context("h2")), "transfers place", "h2") == {
         "path": "/own.db",
         "is_temporary": is_temporary,
         "target": COPY,
@@ -116,10 +105,8 @@ def test_password_file_of_another_tool_is_passed_on():
 
 def test_activation_is_pinned_to_the_staged_ids():
     state = foreign("restore", supervisor=POD).context("h2", staged_data=STAGED)
-    assert arguments(record("restore.activate", state), "member_service", "h2") == {
-        **service_of("h2", "restored"),
+    assert arguments(record("restore.activate", state), "member_service activate_restored", "h2") == {
         **data_of("h2"),
-        "manifest": POD["name"],
         "member_id": "0xb2",
         "cluster_id": "0xc2",
         "marker": state.desired["unfinished_marker"],
@@ -147,10 +134,10 @@ def test_verification_deletes_only_the_copy_of_the_snapshot():
     assert [call.args for call in step.calls] == [{"paths": [COPY]}, data_of("h2")]
 
 
-@pytest.mark.parametrize(("name", "state"), [("stop_api_servers", "stopped"), ("finish_foreign", "started")])
-def test_api_server_is_controlled_through_its_manifest(name, state):
+@pytest.mark.parametrize(("name", "function"), [("stop_api_servers", "stop"), ("finish_foreign", "start")])
+def test_api_server_is_controlled_through_its_manifest(name, function):
     step = record(f"restore.{name}", foreign("restore", api_servers=["/manifests/api.yaml"]).context("h2"))
-    assert step.args("member_service") == {"state": state, "manifest": "/manifests/api.yaml", "wait_timeout": 91}
+    assert step.args(f"member_service {function}") == {"manifest": "/manifests/api.yaml", "wait_timeout": 91}
 
 
 def test_foreign_restore_deletes_its_copy_and_marker():
@@ -196,9 +183,9 @@ def test_plan_gets_the_snapshot_and_reads_the_past_revisions_of_each_host():
 
 def test_keys_of_a_running_member_are_counted_through_the_api():
     args = arguments(refused_plan(running=True), "etcd_cluster_info", "h1")
-    assert args == {**connection("h1"), "expires_within_days": 0, "count_keys": True}
+    assert args == {**status_query("h1"), "count_keys": True}
 
 
 def test_keys_of_a_stopped_member_are_counted_in_its_database():
     call = refused_plan(running=False).all("member_data")[-1]
-    assert (call.host, call.args) == ("h3", {**data_of("h3"), "count_keys": True})
+    assert (call.host, call.function, call.args) == ("h3", "count_keys", {"data_dir": "/h3/data"})
