@@ -48,7 +48,7 @@ TOLERATED = {
     # A backup must also work on a full disk.
     "protections.record_encryption": ("host_files",),
     # They try again.
-    "replay.apply": ("member_replay", "member_backups describe", INFO),
+    "replay.apply": ("member_replay", "member_replay_search", "member_backups describe", INFO),
     "restore_keys.plan": ("member_replay", "member_replay_search", INFO),
     "change.finish": (INFO,),
     "members.promote": ("etcd_member",),
@@ -75,6 +75,8 @@ def writes(step, start=0):
 
 
 def _is_query(call):
+    if call.matches("probes free_space"):
+        return True
     return call.function == "query" and (
         "--query-port" in call.text or _is_search(call) or any(map(call.matches, QUERIES))
     )
