@@ -4,6 +4,7 @@
 """The steps on the host of the CAs."""
 
 import pytest
+from ansible.errors import AnsibleError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import ca
 
@@ -14,6 +15,7 @@ from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import renewing
 
 READ = "ca_info"
+VAULTED = {"keys": {"ca": "vault", "peer-ca": "plain"}, "usable": ["peer-ca"], "warnings": ["A key is in the vault."]}
 
 
 def with_ca(entry_point="rotate_certificates", **fields):
@@ -29,6 +31,22 @@ def test_the_cas_are_read_on_their_own_host():
     given = play("ca.read", Run(certificates="given", ca_cert="/a.pem", peer_ca_cert="/b.pem").context())
     assert given.args(READ)["bundles"] == {"ca": "content of /a.pem", "peer_ca": "content of /b.pem"}
     assert play("ca.read", Run(tls=False).context()).result["exists"] is False
+
+
+def test_cas_with_a_vaulted_key_are_read_again_with_that_key_decrypted():
+    step = play("ca.read", Run().context(), ca_info=[VAULTED, {"usable": ["ca", "peer-ca"]}])
+    assert [call.args["decrypted_keys"] for call in step.calls] == [{}, {"ca": "content of /ca/ca.key"}]
+    assert (step.result["usable"], step.warnings) == (["ca", "peer-ca"], [])
+
+
+@pytest.mark.parametrize(
+    ("options", "answers"),
+    [({}, {"lookup": AnsibleError("no vault secrets were found")}), ({"ca_host": "vault"}, {})],
+    ids=["no password", "on another host"],
+)
+def test_a_vaulted_key_that_cannot_be_decrypted_is_reported_by_the_first_reading(options, answers):
+    step = play("ca.read", Run(**options).context(), ca_info=VAULTED, **answers)
+    assert (step.labels, step.result["usable"], step.warnings) == ([READ], ["peer-ca"], VAULTED["warnings"])
 
 
 def test_no_cas_are_created_in_a_directory_that_cannot_be_read():
@@ -83,12 +101,13 @@ def test_imported_keys_are_written_secretly():
     assert key.calls[0].host == "h2"
     step = play("ca.store", run.context(imported_keys={"results": [key.result, {}]}))
     (call,) = step.all("ca_files")
-    assert (call.args["keys"], call.args["mode"], call.is_secret) == ({"/ca/ca.key": "secret"}, "0600", True)
+    assert (call.args["keys"], call.args["mode"]) == ({"/ca/ca.key": "secret"}, "0600")
+    assert "secret" not in str([step.result, step.shown])
 
 
 def test_a_rotation_begins_without_the_cas_of_an_abandoned_one():
     step = play("ca.prepare_new", with_ca().context())
-    assert step.labels == ["host_cleanup"] + ["ca_files"]
+    assert step.labels == ["host_cleanup", "ca_files"]
     assert step.args("ca_files")["create"] == ["/ca/new-prepared/ca", "/ca/new-prepared/peer-ca"]
 
 

@@ -25,7 +25,8 @@ def finishing(run=None, **plan):
 def test_keys_are_staged_as_secrets_and_tested_before_they_are_live():
     step = play("change.stage", renewing(Run()).context())
     args = step.args("member_change stage")
-    assert (args["secrets"][f"{PKI}/peer.key"], args["run_id"], len(args["certificates"])) == ("KEY2", RUN_ID, 3)
+    assert (args["secrets"][f"{PKI}/peer.key"], len(args["certificates"])) == ("KEY2", 3)
+    assert args["change"]["run_id"] == RUN_ID
     assert "KEY" not in str(args["files"])
     assert args["preflight"]["unit"] == "unit"
 
@@ -43,9 +44,9 @@ def test_nothing_is_staged_for_another_tools_member():
 def test_an_expired_ca_changes_only_the_mark_in_the_live_settings(together, contents):
     state = renewing(Run(), unusable=["n1"], restart_together=together).context(certificates_only=True)
     live = {"content": base64.b64encode(b'A=1\nQUORUM_ETCD_TRUST="0123"').decode()}
-    step = play("change.stage_usable_certificates", state, slurp=live)
+    step = play("change.stage_usable_certificates", state, probes=live)
     assert [one["content"] for one in step.args("member_change")["files"] if one["path"] == SETTINGS] == contents
-    assert all(call.is_secret for call in step.all("probes read_file"))
+    assert live["content"] not in str(step.result)
 
 
 def test_only_files_that_the_running_member_does_not_use_are_activated_early():

@@ -38,7 +38,7 @@ def diagnosed(name, incident, **answers):
 
 
 def test_a_healthy_cluster_costs_no_further_call():
-    assert diagnosed("diagnosis.status", Incident()).labels == ["host_lease", "etcd_cluster_info"]
+    assert diagnosed("diagnosis.status", Incident()).labels == ["host_lease take", "etcd_cluster_info"]
 
 
 def test_a_cluster_that_does_not_respond_fails_the_status():
@@ -70,9 +70,9 @@ def test_check_fails_for_a_member_that_is_down():
 @pytest.mark.parametrize(("third", "named"), [("right", "n1"), (LOST, None)])
 def test_all_databases_are_compared_from_the_same_compaction(third, named):
     def member_data(call):
-        if "origin" in call.args:
+        if call.function == "origin":
             return {"was_copied": False}
-        if "digest" not in call.args:
+        if call.function == "describe":
             return {"data": {"revision": 89 + int(call.host[1]), "compacted_revision": int(call.host[1])}}
         found = dict(zip(HOSTS, ("wrong", "right", third), strict=True))[call.host]
         return found if found is LOST else {"digests": dict.fromkeys(("90", "91", "92"), found)}
@@ -82,8 +82,8 @@ def test_all_databases_are_compared_from_the_same_compaction(third, named):
         incident.observed(host)["history"].update(revision=89 + int(host[1]), compacted_revision=int(host[1]))
     step = diagnosed("diagnosis.status", incident, member_data=member_data)
     assert (step.result["findings"][0]["member"] or None) == named
-    asked = [call.args["digest"] for call in step.all("member_data digest")]
-    assert asked == [{"compacted": 3, "revisions": [90, 91, 92]}] * 3
+    asked = [(call.args["compacted"], call.args["revisions"]) for call in step.all("member_data digest")]
+    assert asked == [(3, [90, 91, 92])] * 3
 
 
 def databases(values, compactions=(0,)):
@@ -91,14 +91,14 @@ def databases(values, compactions=(0,)):
     compacted = list(compactions)
 
     def member_data(call):
-        if "origin" in call.args:
+        if call.function == "origin":
             return {"was_copied": False}
-        if "digest" not in call.args:
+        if call.function == "describe":
             return {"data": {"revision": 90, "compacted_revision": compacted[0]}}
         if len(compacted) > 1:
             compacted.pop(0)
         value = values[HOSTS.index(call.host)]
-        if value is None or call.args["digest"]["compacted"] < compacted[0]:
+        if value is None or call.args["compacted"] < compacted[0]:
             return {"digests": {}, "problem": "unread"}
         return {"digests": {"90": value}}
 
@@ -169,7 +169,7 @@ def test_a_later_backup_is_advised_instead_of_a_recovery():
     step = diagnosed(
         "diagnosis.status",
         incident,
-        member_replay={"states": [saved._asdict()]},
+        member_logs={"states": [saved._asdict()]},
         recovery_plan=refused(refusal.code, refusal.next_step),
     )
 
@@ -184,7 +184,7 @@ def test_the_planner_of_a_recovery_connects_like_the_query_and_gets_no_consent()
     step = diagnosed("diagnosis.status", incident, recovery_plan=refused("no_survivor"))
     query, planning = step.args("etcd_cluster_info"), step.args("recovery_plan")
     for name in ("endpoints", "ca_cert", "request_timeout"):
-        assert planning[name] == query[name]
+        assert planning["connection"][name] == query["connection"][name]
     assert planning["accept"] == []
 
 

@@ -14,7 +14,7 @@ from tests.unit.plugins.module_utils._core.role.install.test_jobs import install
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import PKI, Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
-from tests.unit.plugins.plugin_utils._steps.states import with_password
+from tests.unit.plugins.plugin_utils._steps.states import PASSWORD, with_password
 
 GIVEN = {"certificates": "given", "ca_cert": "/a.pem", "peer_ca_cert": "/a.pem"}
 
@@ -35,8 +35,10 @@ def kinds(step):
 def test_a_job_with_another_password_is_found_without_showing_it():
     run = with_password(installed(Run("check", backup_schedule="daily")))
     run.observed()["files"]["/etc/etcd/backup.conf"] = "other"
-    step = compare(run, slurp={"content": base64.b64encode(b'{"connection": {"password": "old"}}').decode()})
-    assert ("job_login" in kinds(step), [call.is_secret for call in step.all("probes read_file")]) == (True, [True])
+    stored = base64.b64encode(b'{"connection": {"password": "former-password"}}').decode()
+    step = compare(run, probes={"content": stored})
+    assert ("job_login" in kinds(step), len(step.all("probes read_file"))) == (True, 1)
+    assert not any(secret in str([step.result, step.shown]) for secret in (stored, "former-password", PASSWORD))
 
 
 @pytest.mark.parametrize(

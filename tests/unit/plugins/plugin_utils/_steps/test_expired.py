@@ -23,7 +23,7 @@ def test_the_plan_signs_in_memory_and_shows_no_key(keys, content):
         {"LEAF": "NEW"},
         content,
     )
-    assert all(call.is_secret for call in step.calls)
+    assert not any(key in str([step.result, step.shown]) for key in ("secret", "c2VjcmV0", "content of"))
 
 
 def test_a_wrong_key_is_found_before_any_change():

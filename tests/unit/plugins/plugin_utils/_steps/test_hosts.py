@@ -44,7 +44,7 @@ def checking(entry_point="main", **options):
 def test_a_run_that_changes_the_cluster_takes_a_hosts_lease_before_it_inspects(name):
     state = Run().context("h2")
     step = play(f"hosts.{name}", state, leases={"h1": HELD})
-    assert (step.labels, list(step.leases)) == (["host_lease", "host_info"], ["h1", "h2"])
+    assert (step.labels, list(step.leases)) == (["host_lease take", "host_info"], ["h1", "h2"])
     assert play(f"hosts.{name}", state, leases={}).labels == ["host_info"]
 
 

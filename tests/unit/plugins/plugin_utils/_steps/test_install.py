@@ -3,14 +3,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The account, the directories and the binaries of a member."""
 
-import pytest
+import contextlib
+from pathlib import Path
 
-from tests.support.module_results import output
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.release_archive import PARTIAL_SUFFIX
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _step
+
+from tests.support.module_results import error, output
 from tests.unit.plugins.module_utils._core.role.runs import Run
 from tests.unit.plugins.plugin_utils._steps.checked import RENEWAL, play
 from tests.unit.plugins.plugin_utils._steps.states import STAGING, upgrading
 
-ARCHIVE = {"install_from": "archive", "archive": "/etcd.tar.gz", "archive_checksum": "sha256:00"}
+# The archive must exist, but nothing reads it.
+ARCHIVE = {"install_from": "archive", "archive": __file__, "archive_checksum": "sha256:00"}
 STAGE = "member_change stage"
 
 
@@ -24,6 +31,35 @@ def on_new_host(**options):
 def test_a_release_is_downloaded_once_on_the_controller(source, labels):
     step = play("install.download", upgrading(install_from=source).context())
     assert [(call.label, call.host) for call in step.calls] == [(label, "localhost") for label in labels]
+
+
+@pytest.mark.parametrize(
+    ("given", "passed"),
+    [
+        ("files/etcd", "{cwd}/files/etcd"),
+        ("~/etcd", "{home}/etcd"),
+        ("https://mirror.example/etcd", "https://mirror.example/etcd"),
+    ],
+)
+def test_a_download_gets_absolute_paths_because_it_runs_in_another_directory(given, passed):
+    run = upgrading(install_from="archive", mirror=given, archive_checksum=f"sha256:{given}", download_dir="cache")
+    args = play("install.download", run.context()).args("release_archive")
+    passed = passed.format(cwd=Path.cwd(), home=Path.home())
+    assert (args["mirror"], args["checksum"], args["dest"]) == (passed, f"sha256:{passed}", str(Path.cwd() / "cache"))
+
+
+def test_a_download_gets_a_digest_unchanged():
+    state = upgrading(install_from="archive", archive_checksum="sha256:00").context()
+    assert play("install.download", state).args("release_archive")["checksum"] == "sha256:00"
+
+
+def test_the_progress_of_a_download_counts_only_unfinished_files(tmp_path, monkeypatch):
+    (tmp_path / f".etcd{PARTIAL_SUFFIX}").write_bytes(bytes(2048))
+    (tmp_path / "finished.tar.gz").write_bytes(bytes(4096))
+    lines = set()
+    monkeypatch.setattr(_step, "progress", lambda describe: contextlib.nullcontext(lines.add(describe())))
+    play("install.download", upgrading(install_from="archive", download_dir=str(tmp_path)).context())
+    assert lines == {f"Downloading etcd 3.7.3: {size_text(2048)}"}
 
 
 @pytest.mark.parametrize(
@@ -93,9 +129,9 @@ def test_packages_are_installed_if_a_run_was_killed_after_the_restart():
     assert (len(step.all("apt")), step.all(STAGE)) == (1, [])
 
 
-@pytest.mark.parametrize(("df", "is_named"), [(output("Avail\n1024"), True), (output(rc=1), False)])
-def test_a_failed_download_is_deleted_and_names_the_free_space(df, is_named):
+@pytest.mark.parametrize(("space", "is_named"), [({"free": 1024}, True), (error("path_unusable"), False)])
+def test_a_failed_download_is_deleted_and_names_the_free_space(space, is_named):
     full = output(rc=100, stderr="No space left on device")
-    step = play("install.stage_version", upgrading().context(), df=df, **{"apt-get": full})
+    step = play("install.stage_version", upgrading().context(), probes=space, **{"apt-get": full})
     assert (step.outcome, step.labels[-2], step.all(STAGE)) == ("binary_unavailable", "host_cleanup", [])
     assert ("/usr/bin has" in step.result["msg"]) == is_named

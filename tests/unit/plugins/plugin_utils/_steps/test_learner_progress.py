@@ -8,7 +8,6 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import members
 
 
@@ -38,7 +37,7 @@ def test_a_catch_up_is_reported_and_takes_no_longer_than_the_task_allows(monkeyp
     monkeypatch.setattr(members, "report", reports.append)
     options = {"wait_timeout": 60, "stall_timeout": 30, "accept": []}
     run = SimpleNamespace(options=options, move={"name": "n4", "peer_urls": []})
-    step = SimpleNamespace(run=run, call=call, etcd=lambda module, **args: Call(module, args))
+    step = SimpleNamespace(run=run, call=call, connection={})
     assert members.promote(step) == results[-1]
     assert waited == timeouts
     assert ["of 900" in text for text in reports] == [True] * (len(results) - 1)

@@ -27,7 +27,7 @@ def test_only_a_bootstrap_writes_the_settings_of_a_new_cluster():
     run, turn = starting("bootstrap")
     (file,) = play("members.start", run.context(move=turn)).args("member_change start")["live_files"]
     assert 'ETCD_INITIAL_CLUSTER="n1=url"\nETCD_INITIAL_CLUSTER_STATE="new"' in file["content"]
-    assert "live_files" not in play("members.start", run.context(move={"action": "start_all"})).calls[0].args
+    assert play("members.start", run.context(move={"action": "start_all"})).calls[0].args["live_files"] == []
 
 
 @pytest.mark.parametrize(
@@ -164,13 +164,13 @@ def test_a_short_wait_for_a_learner_is_one_attempt():
     assert [call.args["wait_timeout"] for call in step.all("etcd_member")] == [15]
 
 
-@pytest.mark.parametrize(("is_running", "expected"), [(True, "a3"), (False, None)])
+@pytest.mark.parametrize(("is_running", "expected"), [(True, ["a3"]), (False, None)])
 def test_a_gate_gets_the_lost_votes_in_the_databases_of_running_members(is_running, expected):
     run = Run()
     run.observed("h2")["history"]["lost_votes"] = ["a3"]
     run.host("h2")["running"] = is_running
-    gate, stop = play("members.stop", run.context("h3", move={"host": "h3"})).calls
-    assert [call.environment.get("QUORUM_ETCD_LOST_VOTES") for call in (gate, stop)] == [expected, None]
+    gate, _stop = play("members.stop", run.context("h3", move={"host": "h3"})).calls
+    assert gate.args["connection"].get("lost_vote_ids") == expected
 
 
 def test_a_gate_gets_no_lost_vote_that_another_member_contradicts():
@@ -178,13 +178,14 @@ def test_a_gate_gets_no_lost_vote_that_another_member_contradicts():
     run.observed("h2")["history"]["lost_votes"] = ["a3"]
     run.observed("h1")["history"]["snapshot_voters"] = ["a1", "a2", "a3"]
     gate, _stop = play("members.stop", run.context("h3", move={"host": "h3"})).calls
-    assert "QUORUM_ETCD_LOST_VOTES" not in gate.environment
+    assert "lost_vote_ids" not in gate.args["connection"]
 
 
-@pytest.mark.parametrize(("entry_point", "stop"), [("main", STOP), ("remove", "member_service stop")])
-def test_a_member_is_stopped_only_after_the_gate(entry_point, stop):
+@pytest.mark.parametrize(("entry_point", "disables"), [("main", False), ("remove", True)])
+def test_a_member_is_stopped_only_after_the_gate(entry_point, disables):
     step = play("members.stop", Run(entry_point).context("h3", move={"host": "h3"}))
-    assert (step.labels, step.calls[0].args["name"]) == (["etcd_gate stoppable", stop], "n3")
+    assert (step.labels, step.calls[0].args["name"]) == (["etcd_gate stoppable", STOP], "n3")
+    assert step.args(STOP)["disable"] == disables
 
 
 def test_a_member_is_removed_by_its_id_because_its_successor_may_have_its_name():
@@ -205,7 +206,7 @@ def test_another_tools_data_is_set_aside_before_the_fence():
     run = foreign("replace")
     run.plan["disposal"] = planned_disposal(disposal.DIFFERENT)
     step = play("members.fence", run.context("h3", move={"host": "h3"}))
-    assert (step.labels, step.calls[0].args["keep_as"]) == ([KEEP, "member_service fence"], "-kept")
+    assert (step.labels, step.calls[0].args["suffix"]) == ([KEEP, "member_service fence"], "-kept")
 
 
 @pytest.mark.parametrize(
@@ -238,7 +239,7 @@ def test_only_the_last_membership_change_may_warn_of_the_fault_tolerance(moves, 
     state = at_move(run, "remove", host="h1")
     run.moves(*moves)
     (call,) = play("members.remove", state).all("etcd_member absent")
-    assert ("QUORUM_ETCD_INTERIM" in call.environment) == is_interim
+    assert call.args["is_interim"] == is_interim
 
 
 def test_a_service_that_does_not_exist_is_not_stopped():

@@ -18,8 +18,8 @@ def download(free=2048, damaged="", binaries="usr/bin/etcd", version="3.7.3", **
     def find(call):
         return output("1\n\n1" if "--field" in call.text else damaged if "--extract" in call.text else binaries)
 
-    state, df = upgrading().context(), output(f"Avail\n{free}")
-    return play("install.stage_version", state, find=find, df=df, host_info={"version": version}, **answers)
+    state, space = upgrading().context(), {"free": free}
+    return play("install.stage_version", state, find=find, probes=space, host_info={"version": version}, **answers)
 
 
 def install(manager="apt", **options):

@@ -54,7 +54,9 @@ def test_a_plan_that_exceeds_the_playbook_is_refused_without_a_change():
 
 def test_the_plan_says_what_happens_to_the_data_that_it_discards():
     wipe = planning(move("wipe", 3))
-    result = play("plan.cluster", Run().context(), cluster_plan=wipe, member_data={"data": {"cluster_id": "c0"}}).result
+    step = play("plan.cluster", Run().context(), cluster_plan=wipe, member_data={"data": {"cluster_id": "c0"}})
+    result = step.result
+    assert [call.host for call in step.all("member_data describe")] == ["h3"]
     assert (result["disposal"]["fates"], "h3" in result["diff"]["prepared"]) == ({"h3": disposal.SET_ASIDE}, True)
 
 

@@ -11,7 +11,7 @@ from tests.unit.plugins.module_utils._core.role.runs import SCRIPT, Run, member
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import planned_disposal
 
-DISABLE = "member_service stop"
+STOP = "member_service stop"
 
 
 def removing(name="n3", healthy=True, **options):
@@ -29,10 +29,12 @@ def test_the_removal_of_a_healthy_member_is_tried_before_its_clients_are_moved(h
 
 
 @pytest.mark.parametrize(
-    ("host", "healthy", "labels"), [("h3", True, ["etcd_gate stoppable", DISABLE]), ("h3", False, []), ("h1", True, [])]
+    ("host", "healthy", "labels"), [("h3", True, ["etcd_gate stoppable", STOP]), ("h3", False, []), ("h1", True, [])]
 )
 def test_only_the_leaving_member_of_a_healthy_cluster_stops_first(host, healthy, labels):
-    assert play("removal.stop_first", removing(healthy=healthy).context(host)).labels == labels
+    step = play("removal.stop_first", removing(healthy=healthy).context(host))
+    assert step.labels == labels
+    assert all(call.args["disable"] for call in step.all(STOP))
 
 
 @pytest.mark.parametrize(("name", "option"), [("n1", "name"), ("0xa3", "member_id")])
@@ -59,14 +61,16 @@ def test_a_host_whose_member_remains_under_another_name_is_not_stopped():
 @pytest.mark.parametrize(
     ("host", "wipes", "labels"),
     [
-        ("h3", False, [DISABLE]),
-        ("h3", True, [DISABLE, "host_files", "member_data keep", "host_cleanup"]),
+        ("h3", False, [STOP]),
+        ("h3", True, [STOP, "host_files", "member_data keep", "host_cleanup"]),
         ("h1", True, []),
     ],
 )
 def test_only_the_leaving_host_is_wiped_and_only_on_request(host, wipes, labels):
     state = removing(wipe_stale_data=wipes).context(host, disposal=planned_disposal(disposal.UNVERIFIED))
-    assert play("removal.decommission", state).labels == labels
+    step = play("removal.decommission", state)
+    assert step.labels == labels
+    assert all(call.args["disable"] for call in step.all(STOP))
 
 
 def test_the_remaining_hosts_get_the_remaining_endpoints():

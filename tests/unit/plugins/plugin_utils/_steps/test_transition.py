@@ -27,7 +27,7 @@ def test_every_host_of_an_adoption_needs_a_member(is_deployed, outcome):
 def test_a_migration_finds_all_members_with_either_scheme(numbers, outcome):
     status = {"members": list(map(member, numbers))}
     step = play("transition.query_urls", Run("migrate_tls").context(), etcd_cluster_info=status)
-    assert (step.outcome, "http://10.0.0.1:2379" in step.calls[0].args["endpoints"]) == (outcome, True)
+    assert (step.outcome, "http://10.0.0.1:2379" in step.calls[0].args["connection"]["endpoints"]) == (outcome, True)
 
 
 def test_unusable_certificates_are_announced():

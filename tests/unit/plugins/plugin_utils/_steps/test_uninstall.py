@@ -47,7 +47,8 @@ def test_the_marker_is_written_last(record, undoes):
 
 
 def test_the_timers_are_removed_before_the_member_is_disabled():
-    assert play("uninstall.stop", stopped().context()).labels == ["host_cleanup"] * 4 + ["member_service stop"]
+    step = play("uninstall.stop", stopped().context())
+    assert (step.labels, step.calls[-1].args["disable"]) == (["host_cleanup"] * 4 + ["member_service stop"], True)
 
 
 @pytest.mark.parametrize(("fate", "labels"), [(disposal.SET_ASIDE, ["member_data keep"]), (disposal.BACKED_UP, [])])
