@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.requests import plan_request, recovery_host
 
-from . import modules, reports
+from . import functions, reports
 from .states import (
     DAMAGED,
     EMPTIED,
@@ -193,8 +193,8 @@ def _succeeded(result):
 
 
 def plan_of(state, run):
-    args = {**plan_request(run), "accept": run.options["accept"], "ca_dir": None}
-    return modules.call(state, context_of(run), "etcd_cluster_plan", args)
+    args = {**plan_request(run), "accept": run.options["accept"], "ca_dir": ""}
+    return functions.plan_deployment(state, context_of(run), args)
 
 
 def _converge(state, command, is_second_pass=False):
@@ -214,7 +214,7 @@ def _converge(state, command, is_second_pass=False):
 def _remove(state, command):
     (target,) = command.targets
     args = {"state": "absent", "member_id" if target.startswith("0x") else "name": target}
-    _require(_succeeded(modules.call(state, "playbook", "etcd_member", args))["changed"], FAILS, "no such member")
+    _require(_succeeded(functions.ensure_member(state, "playbook", args))["changed"], FAILS, "no such member")
     return _removed(state, reports.number_of(target))
 
 
@@ -235,7 +235,7 @@ def plan_recovery(state, run):
     hosts = [recovery_host(host, reports.data_directory(state, reports.number_of(host["name"]))) for host in run.hosts]
     args = {"hosts": hosts, "accept": run.options["accept"], "survivor": run.options["recover_from"]}
     args["database_only"] = run.options["recover_database_only"]
-    return modules.call(state, context_of(run), "etcd_recovery_plan", args)
+    return functions.plan_recovery(state, context_of(run), args)
 
 
 def _recover(state, command):

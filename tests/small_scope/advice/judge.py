@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.group import desired_members
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import FAILURE, Finding
 
-from . import effects, modules, refusals, reports
+from . import effects, functions, refusals, reports
 from .effects import Violation
 from .states import State
 
@@ -60,8 +60,8 @@ def diagnoses(state):
     context = context_of(run)
     for refusal in check_reachable_hosts(run):
         return context, [[Finding(refusal.code, refusal.message, refusal.next_step)]]
-    planners = modules.planners(state, context)
-    compared = planners.ask("etcd_cluster_info", {"desired_members": desired_members(run)})
+    planners = functions.planners(state, context)
+    compared = functions.describe_cluster(state, context, {"desired_members": desired_members(run)})
     responses = [{key: value for key, value in compared.items() if key not in ("plan", "refusal")}]
     if compared.get("plan") or compared.get("refusal"):
         responses.append(compared)

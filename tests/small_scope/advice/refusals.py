@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evid
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import check_plan_scope
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.group import desired_members
 
-from . import effects, modules
+from . import effects, functions
 from .effects import Violation
 
 SAME_COMMAND = "a refusal leads back to the refused command"
@@ -47,9 +47,9 @@ def check_refusal(state, playbook, variables):
     context = context_of(run)
     steps = [next_step_in(result["refusal"])]
     if failures.needs_diagnosis(result, uses_members=True):
-        cluster = modules.call(state, context, "etcd_cluster_info", {"desired_members": desired_members(run)})
+        cluster = functions.describe_cluster(state, context, {"desired_members": desired_members(run)})
         observation = repetition.after_refusal(build_observation(run, cluster, run.reachable), result)
-        diagnosis = offers.verified_diagnosis(run, observation, modules.planners(state, context))
+        diagnosis = offers.verified_diagnosis(run, observation, functions.planners(state, context))
         result = failures.with_diagnosis(result, diagnosis, context, repetition.leads_back(run, observation, result))
         steps = [next_step_in(result["refusal"]), *(finding.next_step for finding in diagnosis.findings)]
     for step in steps:
@@ -64,7 +64,7 @@ def _run_until_refused(state, playbook, variables):
         return state, run, effects.plan_recovery(state, run)
     if playbook == "remove":
         args = {"state": "absent", "name": variables["member"]}
-        return state, run, modules.call(state, context_of(run), "etcd_member", args)
+        return state, run, functions.ensure_member(state, context_of(run), args)
     result = _checked_plan(state, run)
     if result.get("refusal") or result.get("error") or result["complete"]:
         return state, run, result

@@ -42,7 +42,7 @@ def _records(state):
 
 @lru_cache(maxsize=16)
 def query(state):
-    """Returns the cluster as a module observes it through the inspected hosts, or else the error."""
+    """Returns the cluster as a function observes it through the inspected hosts, or else the error."""
     running = [node for node in state.inspected.values() if node.condition == HEALTHY]
     if not running:
         return EtcdError("connection_refused", "no member responds")
@@ -130,7 +130,7 @@ def _registered(state, number, entry_point):
 
 
 def _inspection(state, number, healthy, urls):
-    """Returns the result of etcd_host_info."""
+    """Returns the result of host_info.describe_host."""
     node = state.numbered[number]
     is_running = node.condition == HEALTHY
     data_dir = {
