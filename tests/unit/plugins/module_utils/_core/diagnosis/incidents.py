@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import build_observation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import Planners
 
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
@@ -113,3 +114,9 @@ class Incident(Run):
 
     def codes(self, **fields):
         return [one["code"] for one in self.findings(**fields)]
+
+
+def planners_answering(answer, **others):
+    """Returns planners that all give this answer and find empty data directories, apart from the `others`."""
+    planners = dict.fromkeys(Planners._fields, lambda _request: answer)
+    return Planners(**{**planners, "read_data": lambda _host: {"directory": {}, "states": []}, **others})

@@ -11,7 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import (
     configuration_files,
     evidence_request,
-    query_options,
+    wider_connection,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log import (
     Line,
@@ -192,7 +192,7 @@ def test_a_name_that_does_not_resolve_is_no_firewall():
 def test_the_cluster_is_queried_at_the_urls_in_use_unless_they_are_plaintext():
     incident = Incident().evidence("h1", client_urls=["https://10.0.0.1:3379", "http://10.0.0.1:4379"])
     incident.observed("h2")["evidence"] = None
-    assert query_options(incident.context(), "h1")["endpoints"][3:] == ["https://10.0.0.1:3379"]
+    assert wider_connection(incident.context(), "h1")["endpoints"][3:] == ["https://10.0.0.1:3379"]
 
 
 def test_another_tool_is_inspected_with_its_own_settings():

@@ -36,10 +36,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offe
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import Finding
 
-from tests.small_scope.advice import modules
+from tests.small_scope.advice import functions
 from tests.small_scope.advice.states import HEALTHY, LEARNER, STOPPED, UNSTARTED, Node, State
 from tests.support.module_results import refused
-from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, IN_USE, Incident
+from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, IN_USE, Incident, planners_answering
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import move
 
@@ -59,16 +59,16 @@ def findings(incident, **fields):
 
 
 def objection(incident, offer, answer, data=None):
-    planners = Planners(lambda _module, _args: answer, lambda _host: data or {"directory": {}, "states": []})
+    planners = planners_answering(answer, read_data=lambda _host: data or {"directory": {}, "states": []})
     return objection_to(incident.context(), incident.seen(), offer, planners)
 
 
 def asked(incident, offer):
-    """Returns the module and its options, or None."""
+    """Returns the name of the planner and its request, or None."""
     questions = [None]
-    planners = Planners(
-        lambda *question: questions.append(question) or {}, lambda _host: {"directory": {}, "states": []}
-    )
+    names = set(Planners._fields) - {"read_data"}
+    recording = {name: lambda request, name=name: questions.append((name, request)) or {} for name in names}
+    planners = planners_answering({}, **recording)
     objection_to(incident.context(), incident.seen(), offer, planners)
     return questions[-1]
 
@@ -134,7 +134,7 @@ def test_a_refused_offer_waits_only_for_a_finding_with_a_step(incident, action):
 )
 def test_a_refusal_keeps_its_safe_remedy_and_loses_the_one_that_discards(third, code):
     state = State((Node(HEALTHY), Node(HEALTHY), third))
-    answer = modules.call(state, PLAYBOOK, "etcd_member", {"state": "absent", "name": "n2"})
+    answer = functions.ensure_member(state, PLAYBOOK, {"state": "absent", "name": "n2"})
     found = objection_in(answer, PLAYBOOK)
     assert "quorum.etcd.remove" in answer["refusal"]["next_step"]
     assert (found.code, actions(found.next_step)) == (code, ["deploy"])
@@ -166,8 +166,8 @@ def test_a_restore_replaces_a_recovery_only_for_lack_of_a_survivor(code, action)
 def test_restore_precedes_the_start_of_members_that_lack_saved_writes(stopped, is_behind, expected):
     source = {"restore_from": "/backups/monday.db", "restore_until": "end"}
     later = refusal_result(later_writes_refusal([KnownState(BACKUP, "monday.db", "c1")], source, [], "restore"))
-    answers = {"etcd_recovery_plan": later if is_behind else refused("quorum_can_return")}
-    planners = Planners(lambda module, _args: answers.get(module, {}), lambda _host: {"directory": {}, "states": []})
+    answer = later if is_behind else refused("quorum_can_return")
+    planners = planners_answering({}, plan_recovery=lambda _request: answer)
     incident = Incident()
     for host in stopped:
         incident.down(host)
@@ -192,7 +192,7 @@ def test_each_playbook_has_its_planner():
     assert [one["outdated"] for one in asked(incident, RESTART)[1]["hosts"]] == [[], ["requested"], []]
     assert asked(incident, REPLACE)[1]["rebuild"] == "n3"
     assert asked(incident, Offer("remove", (("member", "0xa3"),)))[1]["member_id"] == "0xa3"
-    assert asked(incident, Offer("maintain"))[0] == "etcd_alarm"
+    assert asked(incident, Offer("maintain"))[0] == "plan_disarming"
     assert asked(incident.failed("h3"), DEPLOY) is None
 
 

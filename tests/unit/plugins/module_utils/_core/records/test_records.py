@@ -32,7 +32,7 @@ ROOT = Path(__file__).resolve().parents[6]
 COMMON = {"changed", "msg", "skipped", "unreachable"}
 # The step that inspects a host adds its clock.
 ADDED = {*COMMON, "time", "requested"}
-# Each record with a module, and the path to it in that module's RETURN.
+# Each record with a public module, and the path to it in that module's RETURN.
 DOCUMENTED = [
     (cluster.Enabled, "etcd_authentication"),
     (cluster.OutcomeData, "etcd_alarm"),
@@ -40,9 +40,9 @@ DOCUMENTED = [
     (cluster.Maintained, "etcd_defrag"),
     (cluster.Defragmented, "etcd_alarm.defragmented"),
     (cluster.Defragmented, "etcd_defrag.defragmented"),
-    (certificates.Ca, "etcd_ca_info"),
-    (certificates.Issued, "member_certificates"),
-    (clients.ClientState, "client_files"),
+    (cluster.JoinSettings, "etcd_member"),
+    (cluster.ClusterData, "etcd_member"),
+    (cluster.PlannedMoves, "etcd_cluster_info"),
     (cluster.Added, "etcd_member"),
     (cluster.Concern, "etcd_cluster_info.concerns"),
     (cluster.FindingData, "etcd_cluster_info.findings"),
@@ -51,45 +51,25 @@ DOCUMENTED = [
     (cluster.MemberData, "etcd_member.members"),
     (cluster.Membership, "etcd_member"),
     (cluster.Membership, "etcd_restart"),
-    (cluster.MoveData, "etcd_cluster_plan.plan"),
-    (cluster.PlanData, "etcd_cluster_plan"),
     (cluster.QuorumData, "etcd_cluster_info.quorum"),
-    (cluster.RaftSnapshot, "etcd_cluster_plan.snapshots"),
     (cluster.StatusData, "etcd_cluster_info"),
-    (discovery.Discovery, "member_discovery_info"),
-    (hosts.CertificateData, "etcd_host_info.certificates"),
-    (hosts.ChangeData, "member_change"),
-    (hosts.DataDirData, "etcd_host_info.host.data_dir"),
-    (hosts.Disk, "etcd_host_info.disks"),
-    (hosts.ExpiringData, "etcd_host_info.expiring"),
-    (hosts.HostData, "etcd_host_info.host"),
-    (hosts.HistoryRecord, "etcd_host_info.history.record"),
-    (hosts._LaterFields, "etcd_host_info.history.record"),
-    (hosts.HostHistory, "etcd_host_info.history"),
-    (hosts.Installed, "etcd_host_info.system"),
-    (hosts.Observed, "etcd_host_info"),
-    (hosts.Past, "etcd_host_info.host.past"),
-    (hosts.ServiceData, "etcd_host_info.service"),
-    (hosts.Timer, "etcd_host_info.backups"),
-    (hosts.BackupSettings, "etcd_host_info.backups.settings"),
-    (keys.WrittenKeys, "member_keys"),
     (snapshots.BackupData, "etcd_backup"),
     (snapshots.BackupData, "etcd_snapshot"),
     (snapshots.DataDirInfo, "etcd_data_dir_info"),
     (snapshots.DirectoryData, "etcd_data_dir_info.directory"),
-    (snapshots.Listing, "member_backups"),
     (snapshots.LoggedMember, "etcd_data_dir_info.directory.members"),
-    (snapshots.RecoveryData, "etcd_recovery_plan"),
     (snapshots.Restored, "etcd_snapshot_restore"),
     (snapshots.SnapshotData, "etcd_snapshot.snapshot"),
     (snapshots.StoredMemberData, "etcd_data_dir_info.directory.stored_members"),
     (snapshots.StoredMemberData, "etcd_snapshot_restore.members"),
 ]
-DISCOVERY = "module_utils/_module/member_discovery_info.py"
-# The records whose keys no RETURN lists, with the files that build them.
+DISCOVERY = "module_utils/_functions/host_discovery.py"
+HISTORY = "module_utils/_operations/host/history.py"
+# The records that no RETURN lists and that are built as plain dictionaries, with the files that build them.
 UNDOCUMENTED = [
-    (certificates.CertificatePlanData, ["module_utils/_module/certificate_plan.py"]),
-    (certificates.HostCertificatesData, ["module_utils/_module/certificate_plan.py"]),
+    (certificates.CaAccess, ["module_utils/_operations/tls/ca_directory.py"]),
+    (certificates.CertificatePlanData, ["module_utils/_functions/certificate_plan.py"]),
+    (certificates.HostCertificatesData, ["module_utils/_functions/certificate_plan.py"]),
     (clients.ClientData, ["module_utils/_core/options/clients.py"]),
     (clients.ProcessData, ["module_utils/_core/config/client_processes.py"]),
     (cluster.MemberIdentity, ["module_utils/_core/output/report.py"]),
@@ -100,7 +80,11 @@ UNDOCUMENTED = [
     (discovery.LastRun, [DISCOVERY]),
     (discovery.SupervisorData, [DISCOVERY]),
     (discovery.System, ["module_utils/_operations/host/system_facts.py"]),
-    (hosts.Trust, ["module_utils/_module/etcd_host_info.py"]),
+    (hosts.HistoryRecord, [HISTORY]),
+    (hosts.HostHistory, [HISTORY, "module_utils/_functions/host_info.py"]),
+    (hosts._LaterFields, [HISTORY]),
+    (hosts.Timer, ["module_utils/_functions/host_info.py", "module_utils/_operations/host/job_status.py"]),
+    (hosts.Trust, ["module_utils/_functions/host_info.py"]),
     (keys.KeyPlan, ["plugin_utils/_steps/restore_keys.py"]),
     (snapshots.EarlierRestores, ["module_utils/_operations/restore/restore_records.py"]),
     (snapshots.Logs, ["plugin_utils/_steps/replay.py"]),
@@ -108,25 +92,42 @@ UNDOCUMENTED = [
     (snapshots.SourceData, ["plugin_utils/_steps/replay.py", "plugin_utils/_steps/restore_source.py"]),
     (options.Adopted, ["plugin_utils/_role_variables.py"]),
 ]
-# The rules build these, so mypy checks them.
+# The rules, the steps or the internal functions build these, so mypy checks them.
 BUILT = {
-    snapshots.ContentsData,
-    snapshots.FoundFile,
-    snapshots.SelectionData,
-    snapshots.HostFile,
-    snapshots.LeaseGroup,
-    snapshots.ListedBackup,
-    snapshots.ListedMember,
-    snapshots.LogData,
-    snapshots.MomentData,
-    snapshots.ArchiveData,
-    snapshots.Bundle,
-    snapshots.ReplayOrigin,
-    snapshots.RestoreRecord,
-    snapshots.SavedReplay,
+    certificates.Ca,
+    certificates.CertificateRequest,
+    certificates.Issued,
+    certificates._RequiredInRequest,
+    clients.AccessTest,
+    clients.CertificateRequirements,
+    clients.ClientState,
+    clients.ProcessSearch,
+    clients.TargetData,
+    clients.Update,
+    cluster.MoveData,
+    cluster.PlanData,
+    cluster.RaftSnapshot,
+    discovery.Discovery,
+    hosts.BackupSettings,
+    hosts.CertificateData,
+    hosts.ChangeData,
+    hosts.DataDirData,
+    hosts.Disk,
     hosts.EvidenceData,
+    hosts.ExpiringData,
+    hosts.FlushPaths,
+    hosts.HostData,
+    hosts.HostState,
     hosts.Inputs,
+    hosts.InspectedJob,
+    hosts.Installed,
     hosts.Invocation,
+    hosts.Observed,
+    hosts.Past,
+    hosts.RequiredCertificate,
+    hosts.ServiceData,
+    hosts._CertificatePath,
+    hosts._UnitFileFields,
     keys.ConflictData,
     keys.DeletionData,
     keys.HiddenData,
@@ -136,12 +137,27 @@ BUILT = {
     keys.OwnedData,
     keys.SearchData,
     keys.WriteData,
-    clients.TargetData,
-    clients.Update,
+    keys.WrittenKeys,
     options.Addressing,
     options.CommandLine,
     options.HostFacts,
     options.Interfaces,
+    snapshots.ArchiveData,
+    snapshots.Bundle,
+    snapshots.ContentsData,
+    snapshots.FoundFile,
+    snapshots.HostFile,
+    snapshots.LeaseGroup,
+    snapshots.ListedBackup,
+    snapshots.ListedMember,
+    snapshots.Listing,
+    snapshots.LogData,
+    snapshots.MomentData,
+    snapshots.RecoveryData,
+    snapshots.ReplayOrigin,
+    snapshots.RestoreRecord,
+    snapshots.SavedReplay,
+    snapshots.SelectionData,
 }
 
 
@@ -158,6 +174,8 @@ def written_keys(paths):
     nodes = [node for path in paths for node in ast.walk(ast.parse((ROOT / "plugins" / path).read_text()))]
     keys = [key for node in nodes if isinstance(node, ast.Dict) for key in node.keys]
     keys += [node.slice for node in nodes if isinstance(node, ast.Subscript) and isinstance(node.ctx, ast.Store)]
+    calls = [node for node in nodes if isinstance(node, ast.Call) and ast.unparse(node.func) == "_string_lists"]
+    keys += [name for call in calls for name in call.args]
     return {key.value for key in keys if isinstance(key, ast.Constant)}
 
 
@@ -193,7 +211,7 @@ def test_steps_write_the_keys_of_their_results():
         for folder in ("plugin_utils/_steps", "module_utils/_core/role")
         for path in (ROOT / "plugins" / folder).rglob("*.py")
     ]
-    paths.append("module_utils/_module/certificate_plan.py")
+    paths.append("module_utils/_functions/certificate_plan.py")
     records = [one for one in vars(steps).values() if t.is_typeddict(one) and one.__module__ == steps.__name__]
     inherited = {*annotations(cluster.PlanData), *annotations(cluster.StatusData), "results"}
     assert {key for record in records for key in annotations(record)} - inherited <= written_keys(paths)

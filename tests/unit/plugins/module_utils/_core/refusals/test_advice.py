@@ -42,7 +42,8 @@ ROLE_ONLY = re.compile(
 )
 # Code that validates a module's options, or that the role never reaches.
 MODULE_ONLY = re.compile(
-    r"_core/access/|_module/(?!results)|_client/\w+/(addresses|grpc_tls|transport_grpc|gateway_errors)|lease_renewal"
+    r"_core/access/|_module/|_functions/(etcd_user|identity_options)|lease_renewal"
+    r"|_client/\w+/(addresses|grpc_tls|transport_grpc|gateway_errors)"
 )
 # Planners of operations that another tool's cluster refuses at once, and advice that empties the hosts first.
 # Only a binary that the role has installed is installed again by `deploy`.
@@ -141,10 +142,17 @@ def literal_calls(calls, *names):
     return [one for one in calls if called(one) in names and one.args and isinstance(one.args[0], ast.Constant)]
 
 
-def test_options_in_advice_exist_for_modules_and_for_the_role(calls):
+def function_parameters(trees):
+    """The parameters of the functions that modules and steps call."""
+    nodes = [node for name, tree in trees.items() if name.startswith("_functions/") for node in tree.body]
+    functions = [node for node in nodes if isinstance(node, ast.FunctionDef) and not node.name.startswith("_")]
+    return {parameter.arg for function in functions for parameter in function.args.kwonlyargs}
+
+
+def test_options_in_advice_exist_for_modules_or_functions_and_for_the_role(trees, calls):
     names = {call.args[0].value for call in literal_calls(calls, "option", "setting") if "terms." in ast.unparse(call)}
     assert len(names) > 10
-    assert names <= OPTIONS
+    assert names <= OPTIONS | function_parameters(trees)
     wordings = [terms.option(name).wordings for name in names]
     assert {one[context] for one in wordings for context in (advice.PLAYBOOK, advice.FOREIGN)} <= {*TYPES, *SECRETS}
 

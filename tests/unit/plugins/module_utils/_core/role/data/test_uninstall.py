@@ -117,7 +117,7 @@ def test_the_summary_lists_what_remains(wipes):
 def test_the_cas_of_a_wiped_cluster_do_not_block_a_bootstrap():
     run = Run()
     run.observed()["files"]["/var/lib/quorum-etcd/etcd.wiped"] = "checksum"
-    assert [plan_request(one.context())["ca_dir"] for one in (run, Run())] == [None, "/ca"]
+    assert [plan_request(one.context())["ca_dir"] for one in (run, Run())] == ["", "/ca"]
 
 
 def test_the_confirmation_may_have_composed_accents():

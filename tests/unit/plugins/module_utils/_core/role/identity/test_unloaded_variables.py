@@ -11,11 +11,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.ho
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.identity_report import identity_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report import drift_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.differences import difference
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import Planners, objection_to
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import objection_to
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
 
 from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import arguments_in, playbook_step
+from tests.unit.plugins.module_utils._core.diagnosis.incidents import planners_answering
 from tests.unit.plugins.module_utils._core.options.test_sources import FILE, SCHEDULE, SITE, called, deployed
 
 from ..runs import HOSTS, Run
@@ -119,6 +120,6 @@ def test_adopt_records_what_it_saves():
 
 def test_status_offers_no_playbook_that_would_refuse_for_the_variables():
     run = after(SITE, "status").context()
-    accepting = Planners(lambda _module, _args: {}, lambda _host: {})
+    accepting = planners_answering({}, read_data=lambda _host: {})
     found = [objection_to(run, Observation({}), Offer(name), accepting) for name in ("deploy", "maintain")]
     assert [one and one.code for one in found] == ["variables_not_loaded", None]

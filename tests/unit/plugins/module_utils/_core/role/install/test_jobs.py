@@ -81,7 +81,7 @@ def test_a_removal_deletes_the_textfile_and_keeps_the_backups():
 def test_the_timer_of_another_tool_is_not_inspected():
     taken = [f"/etc/systemd/system/etcd-{name}.timer" for name in ("backup", "metrics")]
     found = jobs.inspection_options(Run(backup_units=taken).context())
-    assert (found["backup_timer"], [one["name"] for one in found["jobs"]]) == (None, ["archive", "maintain"])
+    assert (found["backup_timer"], [one["name"] for one in found["jobs"]]) == ("", ["archive", "maintain"])
 
 
 def test_maintenance_keeps_neither_a_consent_for_one_run_nor_the_previous_tools_key():

@@ -8,14 +8,13 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import offers_in
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import (
-    Planners,
     archive_verdicts,
     verified_diagnosis,
 )
 
 from tests.support.module_results import refused
 from tests.unit.plugins.module_utils._core.archive.test_health import STATUS
-from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, Incident
+from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, Incident, planners_answering
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 
@@ -121,7 +120,7 @@ def test_a_restore_is_advised_unless_these_hosts_would_refuse_every_archive(inci
     incident = archiving(Incident(**incident), *versions)
     for host in HOSTS:
         incident.down(host, CRC, damage=["the database is damaged"])
-    planners = Planners(lambda _module, _args: refused("no_survivor"), lambda _host: {"directory": {}, "states": []})
+    planners = planners_answering(refused("no_survivor"))
     seen = incident.seen()
 
     outage = verified_diagnosis(incident.context(), seen, planners).findings[0]

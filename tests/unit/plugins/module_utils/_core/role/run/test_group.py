@@ -89,7 +89,7 @@ def test_the_connection_has_only_the_configured_credentials():
     assert (found["username"], found["password"], found["client_key"]) == ("root", "123456", "/etc/etcd/pki/client.key")
 
 
-@pytest.mark.parametrize(("name", "expected"), [("n2", (False, "n2")), ("n4", (True, None))])
+@pytest.mark.parametrize(("name", "expected"), [("n2", (False, "n2")), ("n4", (True, ""))])
 def test_replace_rebuilds_a_listed_member_and_removes_an_unlisted_one(name, expected):
     request = requests.plan_request(Run("replace", member=name).context())
     assert (request["remove_unlisted"], request["rebuild"]) == expected
