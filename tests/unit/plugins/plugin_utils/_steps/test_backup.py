@@ -4,7 +4,11 @@
 """Backups to the controller."""
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.results import Failed
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 from tests.support.module_results import error, refused
 from tests.unit.plugins.module_utils._core.role.runs import Run
@@ -24,6 +28,21 @@ def test_a_failed_backup_ends_the_run(entry_point, warnings):
 def test_a_restore_continues_without_the_backup_of_a_broken_cluster_only(answer, outcome):
     step = play("backup.take", restoring(backup_dir="/b").context(), etcd_backup=answer)
     assert (step.outcome, len(step.warnings)) == (outcome, 1)
+
+
+@pytest.mark.parametrize(
+    ("exception", "outcome"),
+    [
+        (Refused(Refusal("too_little_room", "the disk is full", "Free some space.")), "too_little_room"),
+        (EtcdError("server_error", "the disk is full"), "server_error"),
+        (Failed("the disk is full"), "failed"),
+    ],
+)
+def test_an_exception_on_the_controller_is_a_failed_backup_too(exception, outcome):
+    step = play("backup.take", Run("upgrade", backup_dir="/b").context(), etcd_backup=exception)
+    (warning,) = step.warnings
+    assert (step.outcome, "the disk is full" in step.result["msg"]) == (outcome, True)
+    assert "etcd_cluster_backup_before_change=false" in warning
 
 
 def test_the_backup_before_a_restore_deletes_no_snapshot():
