@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-_BUILDERS = ("Call", "step.module", "step.command", "step.query", "step.remove", "step.free_bytes")
+_BUILDERS = ("Call", "discover", "step.module", "step.command", "step.query", "step.remove", "step.free_bytes")
 # These parameters of Call and of Step's methods are not sent to the function or module.
 _OWN_PARAMETERS = {
     "step.module": {"name", "args", "check_mode", "required", "host"},

@@ -19,6 +19,9 @@ from unittest import mock
 
 from .sites import Site, find_sites
 
+# These arguments only decide whether the task reports a change.
+_NOT_DROPPED = {"commands.run": {"changes"}}
+
 
 @dataclass(frozen=True, order=True)
 class Argument:
@@ -126,7 +129,7 @@ class Tracer:
             return sent
         self._reached.update(arguments.chain, arguments.earlier)
         site = arguments.chain[-1]
-        for name in {*arguments, *site.written}:
+        for name in {*arguments, *site.written} - _NOT_DROPPED.get(callee, set()):
             argument = Argument(site, callee, name)
             tests = self._senders[argument]
             # The functions take "" for a text that is not set.
