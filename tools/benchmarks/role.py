@@ -272,6 +272,10 @@ class Hosts:
         play = {"hosts": hosts, "gather_facts": False, "tasks": list(tasks)}
         return self.run(str(self._write("tasks", [play])), *arguments)
 
+    def use_action_plugins(self, directory: Path) -> None:
+        """Lets `run_tasks` use the plugins in a directory. Ansible looks for them beside the playbook."""
+        (self._scenario.directory / "action_plugins").symlink_to(directory)
+
     def _prepare(self, row: Row) -> list[str]:
         """Returns the role's additional arguments."""
         if row is UPGRADE:

@@ -38,6 +38,7 @@ def measure(rounds: int) -> list[Target]:
     _write_objects(file)
     targets = []
     with role.new_hosts(1, "plaintext") as hosts:
+        hosts.use_action_plugins(Path(__file__).with_name("action_plugins"))
         for link, command in LINKS.items():
             hosts.run_tasks([{"ansible.builtin.raw": command}])
             targets += _compare(hosts, file, link, rounds)
@@ -78,11 +79,14 @@ def _compare(hosts: role.Hosts, file: Path, link: str, rounds: int) -> list[Targ
 def _tasks(file: Path, side: str) -> list[dict[str, Any]]:
     """Returns an upload and a fetch. Explicit `ssh_args` keep the stock side on the compressed connection."""
     variables = {"ansible_ssh_args": f"-C {role.SHARING}"} if side == "stock" else {}
-    upload = {"src": str(file), "dest": COPY, "mode": "0600", "compare": side == "stock"}
-    fetch = {"state": "fetched", "path": COPY, "is_temporary": True, "dest": f"{file}.fetched"}
+    upload = {"staged_transfer": {"direction": "upload", "src": str(file), "dest": COPY}}
+    if side == "stock":
+        upload = {"ansible.builtin.copy": {"src": str(file), "dest": COPY, "mode": "0600"}}
+    fetch = {"direction": "fetch", "src": COPY, "dest": f"{file}.fetched"}
+    warm_up = {"direction": "upload", "src": __file__, "dest": f"{COPY}.small"}
     return [
-        {"name": "Connect, and pack the module", "quorum.etcd.member_backups": {"state": "listed"}},
-        {"name": f"upload {side}", "quorum.etcd.host_copy": upload, "vars": variables},
-        {"name": f"fetch {side}", "quorum.etcd.member_backups": fetch, "vars": variables},
+        {"name": "Connect, and pack the functions", "staged_transfer": warm_up},
+        {"name": f"upload {side}", **upload, "vars": variables},
+        {"name": f"fetch {side}", "staged_transfer": fetch, "vars": variables},
         {"name": "Delete the copy", "ansible.builtin.raw": f"rm {COPY} && sync"},
     ]
