@@ -11,9 +11,12 @@ from dataclasses import dataclass, field
 from unittest import mock
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice, terms
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_data_dir_snapshot import provide_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_snapshot_restore import restore_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._call import Call
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import diagnosis
 
-from .actions import run_action
+from .actions import run_drill
 from .contents import Database, read_database
 from .play import CLUSTER_NAME, Failed, Play
 
@@ -154,18 +157,22 @@ def _restore_keys(play, _variables):
     return Outcome(Database(play.site.keys(), frozenset()))
 
 
-def _task(play, module, arguments, host="h1"):
-    # Only the advice for a playbook keeps its commands.
-    environment = {advice.CONTEXT_VARIABLE: advice.PLAYBOOK}
-    result = run_action(play.site.hosts[host], module, arguments, False, play.temporary, environment)
+def _require_success(result):
     if result.get("failed"):
         raise Failed(result)
+
+
+def _call(play, host, call):
+    """Runs the function of a public module. In the role's context, its advice keeps the commands."""
+    (result,) = play.site.hosts[host].call([call.request(may_write=True)])
+    _require_success(result)
 
 
 def _drill(play, variables):
     output = play.temporary / "drilled.db"
     options = {_DRILL_OPTIONS[name]: value for name, value in variables.items() if name in _DRILL_OPTIONS}
-    _task(play, "etcd_backup", {**options, "replay_with": str(play.site.binary), "output": str(output)})
+    arguments = {**options, "replay_with": str(play.site.binary), "output": str(output)}
+    _require_success(run_drill(arguments, play.temporary))
     return Outcome(read_database(output))
 
 
@@ -178,7 +185,7 @@ def _save_data_dir(play, variables):
         "database_only": "recover_database_only" in variables,
         "accept": _accepted(variables),
     }
-    _task(play, "etcd_data_dir_snapshot", arguments, variables["host"])
+    _call(play, variables["host"], Call(provide_snapshot, **arguments))
     return Outcome(read_database(output))
 
 
@@ -191,7 +198,7 @@ def _restore_data_dir(play, variables):
         "initial_cluster_token": CLUSTER_NAME,
         "accept": _accepted(variables),
     }
-    _task(play, "etcd_snapshot_restore", arguments)
+    _call(play, "h1", Call(restore_member, **arguments))
     return Outcome(read_database(play.temporary / "data" / "member" / "snap" / "db"))
 
 

@@ -1,22 +1,25 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member of the test bed as a host of the role: its files, its timers' jobs, and the modules that run on it."""
+"""A member of the test bed as a host of the role: its files, its timers' jobs, and the functions that run on it."""
 
 from __future__ import annotations
 
 import contextlib
+import copy
 import io
 import json
 import os
 import shutil
 from unittest import mock
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.jobs import STATE_DIR
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.runner import run_requests
 from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_jobs
 
-from tests.integration.modules.driver import run_main
 from tests.support.archives import ArchivingHost
+from tests.support.module_results import default_result
 
 SERVICE = "etcd-of-nobody"
 BACKUP_DIR = "/var/backups/etcd-of-nobody"
@@ -26,7 +29,7 @@ _PROGRAMS = {"systemctl": '#!/bin/sh\necho "$UNIT_PROPERTIES"\n', "journalctl": 
 class Host:
     """A host whose files, other than the member's data, are below `root`. It uploads to the directory `prefix`.
 
-    `inspections` keeps the results of etcd_host_info, which would take a third of the time. Clear it after a change.
+    `inspections` keeps the results of host_info, which would take a third of the time. Clear it after a change.
     """
 
     def __init__(self, member, root, prefix):
@@ -87,25 +90,38 @@ class Host:
             scheduled_jobs.main([path])
         return errors.getvalue().strip()
 
-    def run_module(self, name, arguments, check_mode, environment):
-        """Runs a module in this process, with the host's paths and a stand-in for its systemd."""
-        text = json.dumps(arguments)
-        if name != "etcd_host_info":
-            return json.loads(self._run_module(name, text, check_mode, environment))
-        if text not in self.inspections:
-            self.inspections[text] = self._run_module(name, text, check_mode, environment)
-        return json.loads(self.inspections[text])
+    def call(self, requests, environment=None):
+        """Runs functions like `Target.call`, but in this process, with the host's paths and a stand-in for systemd."""
+        results = []
+        for request in requests:
+            results.append(self._result(request, environment or {}))
+            if request["required"] and results[-1].get("failed"):
+                break
+        return results
 
-    def _run_module(self, name, text, check_mode, environment):
+    def _result(self, request, environment):
+        file, _dot, function = request["name"].partition(".")
+        # The lease has no part in the choice of the data.
+        if file == "host_lease":
+            return default_result(file, function)
+        text = json.dumps(request)
+        if file != "host_info":
+            return self._run(text, environment)
+        if text not in self.inspections:
+            self.inspections[text] = self._run(text, environment)
+        return copy.deepcopy(self.inspections[text])
+
+    def _run(self, request_text, environment):
         for seen, real in self._paths.items():
-            text = text.replace(f'"{seen}', f'"{real}')
+            request_text = request_text.replace(f'"{seen}', f'"{real}')
         path = os.pathsep.join([str(self._programs), os.environ["PATH"]])
         with mock.patch.dict(os.environ, environment, PATH=path, UNIT_PROPERTIES=self._unit_properties()):
-            run = run_main(name, json.loads(text), check_mode)
-        text = json.dumps({**run.json, "warnings": run.warnings.splitlines()})
+            text = run_requests([json.loads(request_text)], PLAYBOOK, logs=False)
         for seen, real in self._paths.items():
             text = text.replace(real, seen)
-        return text
+        (result,) = json.loads(text)
+        assert "traceback" not in result, result["traceback"]
+        return result
 
     def _unit_properties(self):
         if not self.is_configured:

@@ -16,11 +16,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.consents import with_earlier_consents
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.desired import desired_state
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases, _plaintext
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import lease
+from ansible_collections.quorum.etcd.plugins.plugin_utils._target import call_in_process
 
-from tests.support.recorder import Recorder
+from tests.support.recorder import CONTROLLER, THIS_RUN, Recorder
 from tests.unit.plugins.module_utils._core.role.runs import Run
 
-from .actions import run_action
+from .actions import staging
 from .host import BACKUP_DIR, SERVICE
 
 CLUSTER_NAME = "orders"
@@ -55,6 +57,7 @@ class Play:
             self.temporary = Path(stack.enter_context(tempfile.TemporaryDirectory()))
             stack.enter_context(mock.patch.object(_plaintext, "_own", return_value=self.temporary / "plaintext"))
             stack.enter_context(mock.patch.object(_leases, "_directory", return_value=self.temporary / "leases"))
+            stack.enter_context(mock.patch.object(lease, "this_run", return_value=THIS_RUN))
             self._cleanup = stack.pop_all()
         return self
 
@@ -118,7 +121,7 @@ def _parsed(variables):
 
 
 class _Action(Recorder):
-    """The action `role_step`, whose modules really run."""
+    """The action `role_step`, whose functions really run."""
 
     def __init__(self, play, variables):
         super().__init__(variables)
@@ -128,9 +131,16 @@ class _Action(Recorder):
         self._arguments = {"name": step, "options": options}
         return role_step.ActionModule.execute(self, self.variables)
 
-    def _call(self, host, name, args, check_mode):
-        environment = {advice.CONTEXT_VARIABLE: advice.PLAYBOOK}
-        for variables in self._task.environment:
-            environment.update(variables)
-        play = self._play
-        return run_action(play.site.hosts[host], name.rpartition(".")[2], args, check_mode, play.temporary, environment)
+    def target(self, host, is_ca_host=False):
+        target = super().target(host, is_ca_host)
+        target.staging = lambda **options: staging(host, self._play.temporary, **options)
+        return target
+
+    def _start(self, host, requests):
+        if host == CONTROLLER:
+            return call_in_process(requests, self.context)
+        environment = {name: value for variables in self._task.environment for name, value in variables.items()}
+        return self._play.site.hosts[host].call(requests, environment)
+
+    def _call(self, host, module, *_arguments):
+        raise AssertionError(f"{host} cannot run Ansible's module {module}")
