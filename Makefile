@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
 
-# The interpreter for .venv. Defaults to the first Python >= 3.11 on PATH. Naming another one rebuilds .venv.
+# The interpreter for .venv. Defaults to the first Python >= 3.15 on PATH. Naming another one rebuilds .venv.
 export PYTHON
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 export ANSIBLE_HOME := $(CURDIR)/.ansible
@@ -22,10 +22,10 @@ help: ## List the targets
 
 .PHONY: environment
 environment:
-	@test -n "$(BOOTSTRAP)" || { echo "error: no Python found: install Python 3.11 or newer"; exit 1; }
+	@test -n "$(BOOTSTRAP)" || { echo "error: no Python found: install Python 3.15 or newer"; exit 1; }
 	@$(BOOTSTRAP) tools/environment.py
 
-LOCK := .venv/bin/uv pip compile --quiet --universal --python-version 3.11 --no-annotate --custom-compile-command "make lock"
+LOCK := .venv/bin/uv pip compile --quiet --universal --python-version 3.15 --no-annotate --custom-compile-command "make lock"
 .PHONY: lock
 lock: environment ## Pin the development dependencies of tests/*.in [ARGS=--upgrade or ARGS="--upgrade-package ruff"]
 	@$(LOCK) tests/requirements.in --output-file tests/requirements.txt $(ARGS)

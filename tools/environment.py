@@ -30,12 +30,10 @@ TREE = CACHE / "collections" / "ansible_collections" / "quorum" / "etcd"
 # Installing all 92 collections of the `ansible` package is slower than everything else, so only a few are extracted.
 BUNDLE = ROOT / "tests" / "collections.txt"
 COLLECTIONS = ("ansible.posix", "community.crypto", "community.docker", "community.library_inventory_filtering_v1")
-# The pip bundled with Python 3.11 is half as fast as current versions.
-NEW_PIP = "pip>=25"
 PROGRESS_INTERVAL = 10
 COLUMNS = 79
-OLDEST = (3, 11)
-CANDIDATES = ("python3", "python3.13", "python3.12", "python3.11", "python3.14", "python")
+OLDEST = (3, 15)
+CANDIDATES = ("python3", "python3.15", "python")
 
 
 class Missing(Exception):
@@ -184,13 +182,6 @@ def make_venv():
     require_venv(python)
     shutil.rmtree(str(VENV), ignore_errors=True)
     run_logged([python, "-m", "venv", str(VENV)], "creating the virtual environment failed")
-    # If the upgrade fails, continue with the bundled pip; the next step reports a clearer error.
-    with contextlib.suppress(Missing):
-        run_logged(
-            [str(VENV / "bin" / "python"), "-m", "pip", "install", "--retries", "1", "--no-compile", NEW_PIP],
-            "upgrading pip failed",
-        )
-    LOG.write_bytes(b"")
 
 
 def has_collections():

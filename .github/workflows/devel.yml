@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.14"
+          python-version: "3.15"
       - run: pip install molecule 'molecule-plugins[docker]' etcd3 pytest-testinfra
       - run: pip install --upgrade https://github.com/ansible/ansible/archive/devel.tar.gz
       - run: ansible --version

@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.14"
+          python-version: "3.15"
       - run: make lock ARGS=--upgrade
       - run: git diff
       - uses: ./.github/actions/caches

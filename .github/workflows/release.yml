@@ -29,7 +29,7 @@ jobs:
       # The newest ansible-core needs it; the runner has the Python of the oldest.
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.14"
+          python-version: "3.15"
       - run: make release VERSION="$GITHUB_REF_NAME" PUBLISH=1
         env:
           ANSIBLE_GALAXY_TOKEN: ${{ secrets.ANSIBLE_GALAXY_TOKEN }}

@@ -60,7 +60,7 @@ jobs:
           python-version: |
             3.9
             3.11
-            3.14
+            3.15
       # For Kubernetes and MinIO from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         if: contains(fromJSON('["origins", "repairs", "clients", "recovery"]'), matrix.part)

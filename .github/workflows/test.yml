@@ -27,7 +27,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.14"
+          python-version: "3.15"
       - uses: ./.github/actions/caches
         with:
           tier: test
@@ -45,14 +45,16 @@ jobs:
           - {pair: 2.19-3.13, python: "3.13"}
           - {pair: 2.20-3.12, python: "3.12"}
           - {pair: 2.21-3.14, python: "3.14"}
-          - {pair: 2.22-3.14, python: "3.14"}
+          - {pair: 2.22-3.15, python: "3.15"}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: ${{ matrix.python }}
+          python-version: |
+            ${{ matrix.python }}
+            3.15
           cache: pip
           cache-dependency-path: tests/*.txt
       - run: make matrix PAIR=${{ matrix.pair }}

@@ -16,6 +16,7 @@ import os
 import re
 import subprocess
 import sys
+import sysconfig
 import tempfile
 import time
 from collections.abc import Callable, Iterator
@@ -34,6 +35,8 @@ from . import checkout, package_sources
 
 USER = "tester"
 HOME = f"/home/{USER}"
+# Debian's Python is too old, so the container gets this machine's. Debian's package brings the libraries for it.
+PYTHON_PREFIX = "/opt/host-python"
 DOCKERFILE = f"""
 ARG BASE
 FROM $BASE
@@ -88,8 +91,17 @@ def bare_machine(client: DockerClient) -> Iterator[Container]:
         auto_remove=True,
         init=True,
         user=USER,
-        environment={**package_sources.variables(), "USER": USER, "PYTEST_ADDOPTS": PYTEST_ADDOPTS},
-        volumes=[*package_sources.mounts(HOME), f"{REPOSITORY}-bare-pip:{HOME}/.cache/pip"],
+        environment={
+            **package_sources.variables(),
+            "USER": USER,
+            "PYTEST_ADDOPTS": PYTEST_ADDOPTS,
+            "PYTHON": f"{PYTHON_PREFIX}/bin/python{sysconfig.get_python_version()}",
+        },
+        volumes=[
+            *package_sources.mounts(HOME),
+            f"{REPOSITORY}-bare-pip:{HOME}/.cache/pip",
+            f"{sys.base_prefix}:{PYTHON_PREFIX}:ro",
+        ],
         shm_size="1g",
         sysctls={"net.ipv6.conf.all.disable_ipv6": "0"},
     )

@@ -41,7 +41,7 @@ This table covers the modules. For each combination of ansible-core, controller 
 and removes a member, then takes and verifies a snapshot. `make compatibility` runs it with every installed Python.
 "–" marks a combination that ansible-core does not support.
 
-CI tests the role and the playbooks on ansible-core 2.22 with Python 3.14, and runs the role briefly with Debian 12's
+CI tests the role and the playbooks on ansible-core 2.22 with Python 3.15, and runs the role briefly with Debian 12's
 `ansible-core` package. `make test-all` also runs every playbook, `--limit` and a refusal on 2.14 with Python 3.9 and on
 2.16 with Python 3.10, and the tutorial with Debian's package. `make matrix` runs the unit tests on 2.18 and newer.
 

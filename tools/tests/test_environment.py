@@ -42,7 +42,6 @@ def checkout(tmp_path, monkeypatch):
     monkeypatch.setenv("PYTHON", sys.executable)
     monkeypatch.setenv("PIP_NO_INDEX", "1")
     monkeypatch.setenv("PIP_FIND_LINKS", str(tmp_path))
-    monkeypatch.setattr(environment, "NEW_PIP", "pip")
     monkeypatch.setattr(environment, "COLLECTIONS", ("community.docker",))
     with zipfile.ZipFile(tmp_path / "bundle-1-py3-none-any.whl", "w") as wheel:
         wheel.writestr("bundle-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: bundle\nVersion: 1\n")
@@ -62,19 +61,19 @@ def interpreter(directory, script):
 
 def test_old_python_is_reported(tmp_path, monkeypatch):
     monkeypatch.setenv("PYTHON", interpreter(tmp_path, "echo 3 9"))
-    with pytest.raises(environment.Missing, match=r"Python 3\.11 or newer is needed .*python3 is 3\.9.*make PYTHON="):
+    with pytest.raises(environment.Missing, match=r"Python 3\.15 or newer is needed .*python3 is 3\.9.*make PYTHON="):
         environment.find_interpreter()
 
 
 def test_inactive_shim_is_skipped(tmp_path, monkeypatch):
     shims, real = tmp_path / "shims", tmp_path / "real"
-    for directory, script in ((shims, "exit 127"), (real, "echo 3 12")):
+    for directory, script in ((shims, "exit 127"), (real, "echo 3 15")):
         directory.mkdir()
         interpreter(directory, script)
-    (real / "python3").rename(real / "python3.12")
+    (real / "python3").rename(real / "python3.15")
     monkeypatch.delenv("PYTHON", raising=False)
     monkeypatch.setenv("PATH", f"{shims}:{real}")
-    assert environment.find_interpreter() == str(real / "python3.12")
+    assert environment.find_interpreter() == str(real / "python3.15")
 
 
 def test_missing_python_is_reported(tmp_path, monkeypatch):
@@ -116,7 +115,7 @@ def test_environment_is_updated_only_when_requirements_change(checkout, capsys):
 def test_environment_follows_a_changed_python(checkout, monkeypatch):
     programs = checkout / ".venv" / "bin"
     programs.mkdir(parents=True)
-    (programs / "python").symlink_to(interpreter(programs, "echo 3 12"))
+    (programs / "python").symlink_to(interpreter(programs, "echo 3 15"))
     (checkout / ".venv" / ".requirements").write_text(environment.wanted_stamp())
     monkeypatch.delenv("PYTHON")
     assert environment.is_ready()
@@ -130,7 +129,7 @@ def test_environment_follows_a_changed_python(checkout, monkeypatch):
 
 
 def test_only_required_collections_are_extracted(checkout):
-    packages = checkout / ".venv" / "lib" / "python3.11" / "site-packages"
+    packages = checkout / ".venv" / "lib" / "python3.15" / "site-packages"
     packages.mkdir(parents=True)
     environment.unpack_collections(checkout)
     assert [path.relative_to(packages).as_posix() for path in packages.rglob("*.json")] == [
