@@ -84,8 +84,8 @@ class ActionModule(Action):
         # The host logs module arguments, and does not need those that only the controller uses.
         host_arguments = {name: value for name, value in arguments.items() if name not in _ONLY_ON_CONTROLLER}
         result: Result = self._execute_module(module_args=host_arguments, task_vars=task_vars)
-        # The path is that of the temporary file.
-        described = {**(result.get("snapshot") or {}), "path": ""}
+        # The path is that of the temporary file, and `verify_fetched` computes the other two if they are masked.
+        described = {**(result.get("snapshot") or {}), "path": "", "sha256": "", "keys": 0}
         if was_masked([described, result.get("damaged_members")]):
             raise Refused(masked_result_refusal("cannot store the backup", "the description of the snapshot"))
         return result

@@ -173,7 +173,6 @@ error:
     next_step: Use a user with the root role.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.access.permissions import HEX, READWRITE, TEXT
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_role import manage_role
 from ansible_collections.quorum.etcd.plugins.module_utils._module.admin_arguments import ACCESS_OPTIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION_TOGETHER
@@ -192,8 +191,8 @@ def main() -> None:
                     "key": {"type": "str", "no_log": False, **EXACT},
                     "prefix": {"type": "str", **EXACT},
                     "range_end": {"type": "str", **EXACT},
-                    "encoding": {"type": "str", "choices": [TEXT, HEX], "default": TEXT},
-                    "access": {"type": "str", "choices": ["read", "write", READWRITE], "required": True},
+                    "encoding": {"type": "str", "choices": ["text", "hex"], "default": "text"},
+                    "access": {"type": "str", "choices": ["read", "write", "readwrite"], "required": True},
                 },
             },
             **ACCESS_OPTIONS,

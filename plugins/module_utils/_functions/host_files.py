@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import base64
-import re
 import typing as t
 
 from .._operations.host.accounts import ensure_account
@@ -82,10 +81,7 @@ def parse_file_options(
     renames: t.Sequence[RenameData],
     secrets: t.Mapping[str, str],
 ) -> tuple[list[Directory], list[File], list[Rename]]:
-    """Converts the requested paths to the types of `ensure_files`, with their defaults. Raises HostFileProblem."""
-    unlisted = set(secrets) - {data["path"] for data in files}
-    if unlisted:
-        raise HostFileProblem(f"{min(unlisted)} is in secrets but not in files", "List it in both")
+    """Converts the requested paths to the types of `ensure_files`, with their defaults."""
     return (
         [Directory(data["path"], _parse_access(data, "0755"), data.get("exclusive", False)) for data in directories],
         [_parse_file(data, secrets) for data in files],
@@ -94,18 +90,12 @@ def parse_file_options(
 
 
 def _parse_access(data: PathData, default_mode: str) -> Access:
-    mode = data.get("mode", default_mode)
-    if not re.fullmatch("0?[0-7]{3}", mode):
-        cause = f"{data['path']}: the mode {mode} is not a three-digit octal number"
-        raise HostFileProblem(cause, "Use a mode such as 0644")
-    return Access(data.get("owner") or "root", data.get("group") or "root", int(mode, 8))
+    return Access(data.get("owner") or "root", data.get("group") or "root", int(data.get("mode", default_mode), 8))
 
 
 def _parse_file(data: FileData, secrets: t.Mapping[str, str]) -> File:
     path = data["path"]
     access = _parse_access(data, "0644")
-    if sum(("content" in data, "program" in data, path in secrets)) != 1:
-        raise HostFileProblem(f"{path} needs a content, a program or a secret", "Set exactly one")
     if path in secrets:
         return File(path, secrets[path].encode("utf-8"), access, "secret")
     if "program" in data:

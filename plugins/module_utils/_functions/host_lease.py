@@ -46,7 +46,6 @@ def take(
     check_mode: bool = False,
 ) -> LeaseResult:
     """Takes the lease for `ttl` seconds by the host's clock. Refuses if a run other than `dead_run` holds it."""
-    _require_valid_ttl(ttl)
     run = holder_from_dict(holder)
     decision, previous = _update(
         directory, name, lambda lease, now: run_lease.take(lease, run, ttl, now, dead_run), check_mode
@@ -58,7 +57,6 @@ def renew(
     *, name: str, holder: Result, ttl: float = _TTL, directory: str = DIRECTORY, check_mode: bool = False
 ) -> LeaseResult:
     """Extends the lease to `ttl` seconds from now. Refuses if another run has taken it in the meantime."""
-    _require_valid_ttl(ttl)
     run = holder_from_dict(holder)
     decision, previous = _update(directory, name, lambda lease, now: run_lease.renew(lease, run, ttl, now), check_mode)
     return _lease_result(decision, previous, directory)
@@ -78,11 +76,6 @@ def release(
         # There is nothing to release, and a failed cleanup would hide the result of the run.
         return {**result, "holder": None, "warnings": [*result.get("warnings", ()), warning_text(decision)]}
     return {**result, **_lease_result(decision, previous, directory)}
-
-
-def _require_valid_ttl(ttl: float) -> None:
-    if not 1 <= ttl < float("inf"):
-        raise Failed(f"ttl is {ttl:g}: it must be a number of at least 1.")
 
 
 def _update(

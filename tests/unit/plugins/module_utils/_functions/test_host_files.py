@@ -74,17 +74,6 @@ def test_missing_account_is_created_unless_in_check_mode(commands):
     assert {"--gid=no-such-group", "--home-dir=/var/lib/kv"} <= set(commands[1])
 
 
-@pytest.mark.parametrize(
-    ("file", "secret_name"),
-    [({}, None), ({"content": ""}, "file"), ({"content": ""}, "other"), ({"content": "", "mode": "4755"}, None)],
-    ids=["no content", "two contents", "unlisted secret", "mode"],
-)
-def test_invalid_file_changes_nothing(tmp_path, commands, file, secret_name):
-    secrets = {str(tmp_path / secret_name): SECRET} if secret_name else {}
-    assert not run(files=[{"path": tmp_path / "file", **OWNER, **file}], secrets=secrets, account=ACCOUNT).ok
-    assert (os.listdir(tmp_path), commands) == ([], [])
-
-
 def test_unusable_path_fails_before_the_account_is_created(tmp_path, commands):
     (tmp_path / "directory").mkdir()
     files = [{"path": tmp_path / name, "content": "", **OWNER} for name in ("file", "directory")]

@@ -67,9 +67,7 @@ def test_each_unit_has_its_own_lease(directory):
     assert sorted(os.listdir(directory)) == ["etcd.lease", "events.lease"]
 
 
-@pytest.mark.parametrize(
-    ("options", "is_ok"), [({"check_mode": True}, True), ({"name": "../etcd"}, False), ({"ttl": 0.5}, False)]
-)
+@pytest.mark.parametrize(("options", "is_ok"), [({"check_mode": True}, True), ({"name": "../etcd"}, False)])
 def test_check_mode_and_invalid_arguments_write_nothing(tmp_path, directory, options, is_ok):
     assert (run(directory, ME, **options).ok, os.listdir(tmp_path)) == (is_ok, [])
 

@@ -242,7 +242,7 @@ def back_up_with_password(root, password, **fields):
     return back_up(root, run_module=run_module, keep=1)
 
 
-@pytest.mark.parametrize("field", ["size", "revision", "keys", "sha256", "cluster_id", "member", "taken_at"])
+@pytest.mark.parametrize("field", ["size", "revision", "cluster_id", "member", "taken_at"])
 def test_password_in_the_description_of_the_snapshot_stores_and_deletes_nothing(tmp_path, field):
     password = str(back_up(tmp_path)["snapshot"][field])[:4]
     before = read_tree(tmp_path)
@@ -257,10 +257,11 @@ def test_password_in_the_name_of_a_damaged_member_stores_nothing(tmp_path):
     assert (code_of(result), read_tree(tmp_path)) == ("masked_result", {})
 
 
-@pytest.mark.parametrize("password", ["ansible-tmp", "86427531"], ids=["temporary path", "transfer rate"])
-def test_password_in_another_value_changes_no_name_and_no_record(tmp_path, monkeypatch, password):
+@pytest.mark.parametrize("place", ["temporary path", "transfer rate", "checksum"])
+def test_password_in_another_value_changes_no_name_and_no_record(tmp_path, monkeypatch, place):
     monkeypatch.setattr(time, "time", lambda: START)
-    back_up(tmp_path, keep=1)
+    checksum = back_up(tmp_path, keep=1)["snapshot"]["sha256"]
+    password = {"temporary path": "ansible-tmp", "transfer rate": "86427531", "checksum": checksum[20:30]}[place]
     expected = read_tree(tmp_path)
     shutil.rmtree(tmp_path / "backups")
 
