@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from etcd_testbed import waiting
+from tests.support.step_parts import PLUGINS
 from tools import ansible_startup, ansible_warnings
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -167,6 +168,7 @@ def ansible_environment(directory: Path) -> dict[str, str]:
     """Returns the environment variables for a local Ansible run that leaves files only in ``directory``."""
     return {
         "ANSIBLE_COLLECTIONS_PATH": os.environ.get(INSTALLED) or str(COLLECTIONS),
+        "ANSIBLE_ACTION_PLUGINS": str(PLUGINS / "action"),
         "ANSIBLE_HOME": str(directory / "ansible"),
         "ANSIBLE_REMOTE_TMP": str(directory / "ansible" / "tmp"),
         "ANSIBLE_STDOUT_CALLBACK": "ansible.posix.jsonl",

@@ -15,6 +15,7 @@ from tests.integration.existing.cluster import origin
 from tests.integration.playbooks.incidents import until
 from tests.support.findings import cause_in, evidence_of, follow
 from tests.support.private_cas import reissue_expiring_in
+from tests.support.step_parts import function_task
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -83,7 +84,7 @@ def test_an_api_server_pod_follows_its_client_files(cluster):
     playbook = cluster.folder / "client.yml"
 
     def restarts(files):
-        task = {"quorum.etcd.client_files": {**options, "files": files}}
+        task = function_task("client_files.deliver", **options, files=files)
         playbook.write_text(yaml.safe_dump([{"hosts": "control_plane[0]", "gather_facts": False, "tasks": [task]}]))
         started = server.last_start()
         day_two.succeeds(cluster, playbook)

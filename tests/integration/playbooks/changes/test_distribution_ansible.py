@@ -12,6 +12,7 @@ import pytest
 from tests.support.ansible_playbook import run
 from tests.support.cores import artifact_with, assert_refused_once, distribution_python
 from tests.support.site import Site, hosts_with_systemd
+from tests.support.step_parts import function_task
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
@@ -36,7 +37,7 @@ def action(name, folder, **keywords):
     """A task that runs one of the collection's actions as a task of the role."""
     return {
         "name": name,
-        "quorum.etcd.etcd_host_lease": {"name": "etcd", "state": "absent", "directory": str(folder / "leases")},
+        **function_task("probes.free_space", directory=str(folder)),
         "vars": {"ansible_role_name": "quorum.etcd.etcd_cluster"},
         **keywords,
     }

@@ -13,6 +13,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from tests.integration.playbooks.deployment import deployed
+from tests.support.step_parts import function_task
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -80,13 +81,13 @@ def site(tmp_path_factory):
 
 
 def call(site, *tasks):
-    """The results of the collection's modules. A string is a shell command."""
+    """The results of the collection's functions. A string is a shell command."""
     ended = site.play_tasks("n1", *({"name": "Shell", "raw": one} if isinstance(one, str) else one for one in tasks))
     return [task.result for task in ended if task.name != "Shell"]
 
 
 def inspect(**options):
-    return {"quorum.etcd.etcd_host_info": {**HOST_INFO, **options}}
+    return function_task("host_info.describe_host", **HOST_INFO | options)
 
 
 def unchanged(site, *tasks):
@@ -99,7 +100,7 @@ def test_a_deployed_member_is_unchanged_only_with_the_options_of_its_unit(site):
 
 
 def test_a_unit_is_reloaded_and_enabled_once(site):
-    enable = {"quorum.etcd.member_service": {"state": "enabled"}}
+    enable = function_task("member_service.enable")
     for change in ("systemctl disable etcd", f"touch {UNIT}"):
         results = call(site, change, {**enable, "check_mode": True}, enable, enable)
         assert [result["changed"] for result in results] == [True, True, False]

@@ -16,6 +16,7 @@ from tests.integration.playbooks.deployment import NAMES, prepared
 from tests.integration.playbooks.incidents import BINARY, cause_of, fails_after, follow
 from tests.support.differences import default_release
 from tests.support.findings import evidence_of
+from tests.support.step_parts import function_task
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -46,7 +47,7 @@ def test_a_member_never_runs_at_any_moment_of_a_restart_loop(site, fault):
     loop = incidents.drop_in("RestartSec=0", "ExecStartPre=")
     site.on_all(f"{incidents.STOP}; {loop}; {fault.format(binary=BINARY)}; {incidents.START}")
     arguments = {"name": "n1", "peer_urls": ["http://127.0.0.1:2380"], "data_dir": "/var/lib/etcd/data"}
-    (task,) = site.play_tasks("n1", {"quorum.etcd.etcd_host_info": arguments, "loop": list(range(15))})
+    (task,) = site.play_tasks("n1", {**function_task("host_info.describe_host", **arguments), "loop": list(range(15))})
     assert [result["host"]["running"] for result in task.result["results"]] == [False] * 15
     site.play("deploy")
     site.on_all(incidents.REMOVE_DROP_INS)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.site import Site, hosts_with_systemd
+from tests.support.step_parts import function_task
 
 pytestmark = pytest.mark.expensive
 
@@ -29,10 +30,18 @@ def command(line):
 
 
 def check(refused_for="", **options):
-    """A task that fails unless the module passes, or refuses with `refused_for` in its message."""
+    return expect(function_task("member_preflight.preflight", **{"service": "etcd", **options}), refused_for)
+
+
+def check_schedule(calendar, refused_for=""):
+    return expect(function_task("member_preflight.check_schedule", calendar=calendar), refused_for)
+
+
+def expect(call, refused_for):
+    """A task that fails unless the call passes, or refuses with `refused_for` in its message."""
     refused = f"(result.error | default({{}})).get('code') == 'preflight_failed' and {refused_for!r} in result.msg"
     return {
-        "quorum.etcd.member_preflight": {"service": "etcd", **options},
+        **call,
         "register": "result",
         "failed_when": f"not ({refused})" if refused_for else "result is failed or result.get('warnings') is truthy",
     }
@@ -105,7 +114,7 @@ def test_unit_is_verified(site):
 def test_calendar_is_verified(site):
     bad = ("*-*-* */6:00:00", "2020-01-01", "--help")
     site.play_tasks(
-        "n1", check(calendar="Mon-Fri 03:00"), *(check("etcd_cluster_backup_schedule", calendar=one) for one in bad)
+        "n1", check_schedule("Mon-Fri 03:00"), *(check_schedule(one, "etcd_cluster_backup_schedule") for one in bad)
     )
 
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import base64
 import gzip
 import json
 import stat
@@ -16,7 +17,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program
+from ansible_collections.quorum.etcd.plugins.plugin_utils._bundle import job_program
 
 from etcd_testbed import Cluster, releases
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded, playbook_output
@@ -135,7 +136,7 @@ def test_on_demand_results_reach_check_and_status(etcd_cluster, backup, play, tm
 def scheduled(tmp_path: Path) -> Callable[..., tuple[int, dict[str, Any]]]:
     """Runs the program of the hosts as their systemd does: its exit code, and the result that it leaves."""
     file, settings, directory = tmp_path / "backup.pyz", tmp_path / "backup.conf", tmp_path / "backups"
-    file.write_bytes(program())
+    file.write_bytes(base64.b64decode(job_program()))
     directory.mkdir()
 
     def run(**connection: Any) -> tuple[int, dict[str, Any]]:

@@ -13,6 +13,7 @@ import pytest
 import yaml
 
 from tests.integration.playbooks.local.ca_runs import Controller
+from tests.support.step_parts import sent_code
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive]
 
@@ -51,9 +52,7 @@ def sudo(tmp_path):
 
 
 def escalated_modules(folder):
-    log = (folder / "sudo.log").read_text()
-    names = ("member_discovery_info", "etcd_ca_info", "ca_files", "member_certificates", "modules.file")
-    return {name for name in names if name in log}
+    return sent_code((folder / "sudo.log").read_text())
 
 
 @pytest.mark.parametrize("source", ["inventory", "extra_vars", "option"])
@@ -71,7 +70,7 @@ def test_no_task_escalates_privileges_on_the_controller(tmp_path, sudo, source):
         controller.run("quorum.etcd.monitor", *arguments, "-eetcd_cluster_metrics_urls=http://127.0.0.1:2381").failures
         == []
     )
-    assert escalated_modules(tmp_path) == {"member_discovery_info"}
+    assert escalated_modules(tmp_path) == {"host_discovery"}
 
 
 def test_another_ca_host_keeps_its_connection_and_privileges(tmp_path, sudo):
@@ -81,4 +80,4 @@ def test_another_ca_host_keeps_its_connection_and_privileges(tmp_path, sudo):
     )
     arguments = ["-i", str(controller.inventory), "-i", str(tmp_path / "ca.yml"), "--connection=local"]
     assert controller.run("", *arguments, etcd_cluster_ca_host="vault").failures == []
-    assert {"etcd_ca_info", "member_certificates"} <= escalated_modules(tmp_path)
+    assert {"ca_info", "member_certificates"} <= escalated_modules(tmp_path)

@@ -89,8 +89,8 @@ def test_an_inventory_without_the_group_is_told(tmp_path):
     ("variables", "environment", "sent_as_files"),
     [
         ({}, {}, {"ping"}),
-        ({"ansible_pipelining": False}, {}, {"ping", "etcd_cluster_plan"}),
-        ({}, {"ANSIBLE_PIPELINING": "false"}, {"ping", "etcd_cluster_plan"}),
+        ({"ansible_pipelining": False}, {}, {"ping", "host_functions"}),
+        ({}, {"ANSIBLE_PIPELINING": "false"}, {"ping", "host_functions"}),
     ],
 )
 def test_only_the_role_uses_pipelining_unless_the_user_has_set_it(tmp_path, variables, environment, sent_as_files):
@@ -101,4 +101,4 @@ def test_only_the_role_uses_pipelining_unless_the_user_has_set_it(tmp_path, vari
     tasks = [{"import_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "plan"}}, {"ping": {}}]
     (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": "etcd", "gather_facts": False, "tasks": tasks}]))
     assert failures(run([str(tmp_path / "play.yml"), hosts], tmp_path, environment)) == []
-    assert set(re.findall(r"AnsiballZ_(\w+)\.py", asked.read_text())) & {"ping", "etcd_cluster_plan"} == sent_as_files
+    assert set(re.findall(r"AnsiballZ_(\w+)\.py", asked.read_text())) & {"ping", "host_functions"} == sent_as_files

@@ -15,19 +15,27 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator
+from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import host_lease
 
 from etcd_testbed import waiting
-from tests.integration.modules.driver import run_main
-from tests.integration.modules.module_process import ModuleProcess
+from tests.integration.modules.driver import call_function
 from tests.support.ansible_playbook import MARK, ansible_environment, end_workers
 from tests.support.parsed_options import LOCAL_HOST, PARSE_OPTIONS
+from tests.support.step_parts import local_leases
 
 WORKING = "Waits in the middle"
+INSPECT = {"quorum.etcd.role_step": {"name": "hosts.inspect_briefly"}, "register": "etcd_cluster__observed"}
+
+
+def part_of_the_role(name: str) -> dict[str, Any]:
+    role = {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"phases/{name}"}
+    return {"name": name, "ansible.builtin.include_role": role}
 
 
 class Lab:
@@ -35,49 +43,41 @@ class Lab:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        self.leases = folder / "leases"
+        self.leases = folder / "leases" / "localhost"
         self.moved = folder / "moved"
         self.resume = folder / "resume"
 
-    def start(
-        self, *arguments: str, ttl: int = 60, wait_timeout: int = 0, pauses: bool = False, remembers: bool = False
-    ) -> subprocess.Popen:
-        """Starts a run: it takes the lease, works, renews the lease, makes its move, and releases the lease.
+    def start(self, *arguments: str, ttl: int = 600, wait_timeout: int = 0, pauses: bool = False) -> subprocess.Popen:
+        """Starts a run: it takes the lease, works, renews the lease if that is due, makes its move, and releases it.
 
-        One that remembers tells the renewal what taking the lease has returned.
         One that pauses waits for the file `resume` before the renewal.
         """
-        lease = {"name": "etcd", "directory": str(self.leases), "ttl": ttl}
-        last = {"last": "{{ taken }}"} if remembers else {}
-        patience = {"wait_timeout": wait_timeout}
+        with_ttl = f"{{{{ etcd_cluster__options | combine({{'desired': {{'lease_ttl': {ttl}}}}}, recursive=true) }}}}"
+        roll = {
+            "name": "Roll",
+            "block": [
+                {"name": "Take", "quorum.etcd.role_step": {"name": "lease.take"}},
+                {"name": WORKING, "ansible.builtin.wait_for": {"path": str(self.resume)}, "when": pauses},
+                {"name": "Renew", "quorum.etcd.role_step": {"name": "lease.take"}},
+                {"name": "Move", "ansible.builtin.shell": f"echo moved >> {self.moved}"},
+            ],
+            "always": [part_of_the_role("release")],
+        }
         play = {
             "name": "Roll over the members",
             "hosts": "localhost",
             "gather_facts": False,
-            "tasks": [
-                {
-                    "name": "Roll",
-                    "block": [
-                        {
-                            "name": "Take",
-                            "quorum.etcd.etcd_host_lease": {**lease, **patience},
-                            "register": "taken",
-                        },
-                        {"name": WORKING, "ansible.builtin.wait_for": {"path": str(self.resume)}, "when": pauses},
-                        {"name": "Renew", "quorum.etcd.etcd_host_lease": {**lease, **last, "state": "renewed"}},
-                        {"name": "Move", "ansible.builtin.shell": f"echo moved >> {self.moved}"},
-                    ],
-                    "always": [{"name": "Release", "quorum.etcd.etcd_host_lease": {**lease, "state": "absent"}}],
-                }
-            ],
+            "vars": {"etcd_cluster_group": "all", "etcd_cluster_wait_for_run": wait_timeout, **LOCAL_HOST},
+            "tasks": [PARSE_OPTIONS, {"set_fact": {"etcd_cluster__options": with_ttl}}, INSPECT, roll],
         }
-        playbook = self.folder / f"roll-{ttl}-{wait_timeout}-{pauses}-{remembers}.yml"
+        playbook = self.folder / f"roll-{ttl}-{wait_timeout}-{pauses}.yml"
         playbook.write_text(yaml.safe_dump([play]))
         return subprocess.Popen(
             [str(Path(sys.executable).with_name("ansible-playbook")), str(playbook), *self._common(), *arguments],
             env={
                 **os.environ,
                 **ansible_environment(self.folder),
+                **local_leases(self.leases.parent),
                 "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
                 MARK: str(self.folder),
             },
@@ -119,9 +119,10 @@ class Lab:
     def lease(self) -> dict[str, Any]:
         return json.loads((self.leases / "etcd.lease").read_text())
 
-    def held_elsewhere(self, **changes: Any) -> None:
+    def held_elsewhere(self, function: Any = host_lease.take, **changes: Any) -> None:
         """The lease as it would be if another controller had taken it now."""
-        run_main("etcd_host_lease", {"name": "etcd", "directory": str(self.leases), "holder": ELSEWHERE, **changes})
+        self.leases.parent.mkdir(exist_ok=True)
+        assert call_function(function, name="etcd", directory=self.leases, holder=ELSEWHERE, **changes).ok
 
     def held_elsewhere_whatever_is_there(self) -> None:
         (self.leases / "etcd.lease").unlink()
@@ -212,7 +213,7 @@ def test_a_run_waits_for_another_one_if_it_may_and_says_for_whom(lab):
     lab.held_elsewhere(ttl=3600.0)
     process = lab.start(wait_timeout=60)
     waits = next((line for line in process.stdout if "Waiting for another run" in line), "nothing")
-    lab.held_elsewhere(state="absent")
+    lab.held_elsewhere(host_lease.release)
     said, _none = process.communicate(timeout=60)
 
     assert re.fullmatch(rf"Waiting for another run to finish \([0-9]+ of at most 60 s\): {re.escape(BY_NAME)}\n", waits)
@@ -248,7 +249,7 @@ def test_a_run_whose_lease_was_taken_stops_before_its_move_and_leaves_the_lease_
 @pytest.mark.parametrize(("ttl", "asked_again"), [(600, False), (1, True)])
 def test_a_host_that_was_asked_just_before_is_not_asked_again(lab, ttl, asked_again):
     """What another run would have left there shows whether it was asked."""
-    process = lab.start(ttl=ttl, pauses=True, remembers=True)
+    process = lab.start(ttl=ttl, pauses=True)
     next(line for line in process.stdout if WORKING in line)
     lab.held_elsewhere_whatever_is_there()
     time.sleep(1)  # The short lease expires.
@@ -263,28 +264,20 @@ def test_of_two_runs_that_begin_at_once_exactly_one_goes_on(lab):
     """Of the runs, the processes that take the lease on the host: they are what meets there."""
     for number in range(8):
         common = {"name": "etcd", "directory": str(lab.folder / str(number))}
-        both = [
-            ModuleProcess("etcd_host_lease", {**common, "holder": {**ELSEWHERE, "run_id": run_id}})
-            for run_id in ("one", "other")
-        ]
-        outcomes = [one.wait() for one in both]
+        with ProcessPoolExecutor(2) as pool:
+            both = [
+                pool.submit(call_function, host_lease.take, **common, holder={**ELSEWHERE, "run_id": run_id})
+                for run_id in ("one", "other")
+            ]
+        outcomes = [one.result() for one in both]
         assert sorted(run.ok for run in outcomes) == [False, True], outcomes
         assert [run.refusal for run in outcomes if not run.ok] == ["run_in_progress"]
 
 
-@pytest.mark.parametrize(
-    ("arguments", "says"),
-    [
-        ({"name": "../etcd"}, "'../etcd' is not a valid unit name"),
-        ({"name": "etcd", "ttl": 0}, "ttl is 0: it must be a number of at least 1"),
-        ({"name": "etcd", "holder": None}, "holder is missing"),
-    ],
-)
-def test_bad_input_gets_one_clear_error(tmp_path, arguments, says):
-    given = {"directory": str(tmp_path / "leases"), "holder": ELSEWHERE, **arguments}
-    run = run_main("etcd_host_lease", {name: value for name, value in given.items() if value is not None})
+def test_a_bad_unit_name_gets_one_clear_error(tmp_path):
+    run = call_function(host_lease.take, name="../etcd", directory=tmp_path / "leases", holder=ELSEWHERE)
     assert not run.ok
-    assert says in run.message
+    assert "'../etcd' is not a valid unit name" in run.message
     assert not (tmp_path / "leases").exists()
 
 
@@ -310,20 +303,13 @@ def lose_one(lab: Lab) -> dict[str, Any]:
 
 @pytest.mark.parametrize("fault", [fail_on_one, fail_once, lose_one])
 def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
-    def part_of_the_role(name: str) -> dict[str, Any]:
-        role = {"name": "quorum.etcd.etcd_cluster", "tasks_from": f"phases/{name}"}
-        return {"name": name, "ansible.builtin.include_role": role}
-
-    # All hosts are this machine, so each one gets a directory of its own.
-    host = "{{ etcd_cluster__leased_host | default(inventory_hostname) }}"
     block = {
         "name": "Roll",
         "any_errors_fatal": True,
         "vars": {"etcd_cluster_group": "all", **LOCAL_HOST},
-        "module_defaults": {"quorum.etcd.etcd_host_lease": {"directory": f"{lab.folder}/{host}"}},
         "block": [
             PARSE_OPTIONS,
-            {"quorum.etcd.role_step": {"name": "hosts.inspect_briefly"}, "register": "etcd_cluster__observed"},
+            INSPECT,
             part_of_the_role("lease"),
             fault(lab),
         ],
@@ -335,7 +321,12 @@ def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
     )
     done = subprocess.run(
         [str(Path(sys.executable).with_name("ansible-playbook")), str(playbook), "-i", "n1,n2,n3", "-c", "local"],
-        env={**os.environ, **ansible_environment(lab.folder), "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default"},
+        env={
+            **os.environ,
+            **ansible_environment(lab.folder),
+            **local_leases(lab.folder),
+            "ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default",
+        },
         capture_output=True,
         text=True,
         check=False,

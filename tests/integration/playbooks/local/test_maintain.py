@@ -16,6 +16,7 @@ from etcd_testbed.filling import MIB, fill, fragment
 from etcd_testbed.writer import Writer
 from tests.support import ansible_playbook
 from tests.support.ansible_playbook import TaskEnded
+from tests.support.step_parts import local_leases
 
 ROOM, DEFRAGMENTATION, SUMMARY = "Free database space", "Defragment any members", "Show the summary"
 
@@ -39,8 +40,6 @@ class Maintenance:
         play = {
             "hosts": "etcd",
             "gather_facts": False,
-            # Where a user may write.
-            "module_defaults": {"quorum.etcd.etcd_host_lease": {"directory": str(folder / "leases")}},
             "tasks": [{"include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "maintain"}}],
         }
         (folder / "maintain.yml").write_text(yaml.safe_dump([play]))
@@ -51,6 +50,7 @@ class Maintenance:
         ended = ansible_playbook.run(
             [str(self._folder / "maintain.yml"), f"-i{self._folder / 'inventory.yml'}", *given, *arguments],
             self._folder,
+            local_leases(self._folder / "leases"),
         )
         return {
             name: event

@@ -15,6 +15,7 @@ from tests.integration.modules.driver import ensure
 from tests.integration.playbooks.local.steps import play_of_steps
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded
 from tests.support.mirror import serving
+from tests.support.step_parts import step_part
 
 pytestmark = pytest.mark.expensive
 
@@ -41,17 +42,25 @@ def test_a_download_reports_its_version(tmp_path):
         archive = mirror.add("3.6.16", b"content", "amd64")
         mirror.sends_archives.clear()
         options = {"version": "3.6.16", "architecture": "amd64", "mirror": mirror.url, "dest": str(tmp_path / "cache")}
-        task = {"quorum.etcd.release_archive": options}
+        task = step_part("download", checksum="", **options)
         ended = run_until_reported(tmp_path, task, "3.6.16", mirror.sends_archives.set)
     assert (ended.outcome, (tmp_path / "cache" / archive.name).read_bytes()) == ("ok", b"content")
 
 
-def test_an_upload_reports_its_file(tmp_path):
-    source, signal = tmp_path / "monday.db", tmp_path / "continue"
+def test_an_upload_reports_its_size(tmp_path):
+    """The `dd` of the connection waits for a signal."""
+    source, signal, ssh = tmp_path / "monday.db", tmp_path / "continue", tmp_path / "ssh"
     source.write_bytes(b"content")
-    waits = f"sh -c 'until test -e {signal}; do sleep 0.2; done' %s"
-    task = {"quorum.etcd.host_copy": {"src": str(source), "dest": str(tmp_path / "copy"), "validate": waits}}
-    ended = run_until_reported(tmp_path, task, source.name, signal.touch)
+    waits = f'case "$*" in *"dd of="*) until test -e {signal}; do sleep 0.2; done;; esac'
+    ssh.write_text(f'#!/bin/bash\n{waits}\nexec sh -c "${{@: -1}}"\n')
+    ssh.chmod(0o755)
+    connection = {
+        "ansible_connection": "ssh",
+        "ansible_ssh_executable": str(ssh),
+        "ansible_ssh_transfer_method": "piped",
+    }
+    task = {**step_part("upload", src=str(source), dest=str(tmp_path / "copy")), "vars": connection}
+    ended = run_until_reported(tmp_path, task, "Copying the snapshot (7 ", signal.touch)
     assert (ended.outcome, (tmp_path / "copy").read_bytes()) == ("ok", b"content")
 
 

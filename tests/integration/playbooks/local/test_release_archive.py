@@ -11,11 +11,13 @@ import tarfile
 
 import pytest
 import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.release_archive import MirrorError, Release
 
-from tests.integration.modules.driver import run_main
+from tests.integration.modules.driver import call_function
 from tests.support.ansible_playbook import run
 from tests.support.mirror import serving
+from tests.support.step_parts import step_part
 
 ETCD = b'#!/bin/sh\necho "etcd Version: 3.6.16"\n'
 
@@ -103,7 +105,7 @@ def unpack(folder, content, **options):
         "staging_dir": str(folder / "bin" / ".staging"),
         "dest": str(folder / "bin"),
     }
-    return run_main("member_binaries", {**paths, "checksum": checksum(content), **options})
+    return call_function(member_binaries.unpack, **{**paths, "checksum": checksum(content), **options})
 
 
 @pytest.mark.parametrize("content", [ARCHIVE, packed({"../etcd": ETCD, "./etcdctl": b""}, "w:xz")], ids=["gzip", "xz"])
@@ -137,7 +139,7 @@ def test_a_host_downloads_an_archive_that_is_given_by_its_url(mirror, tmp_path):
         "checksum": f"sha256:{mirror.url}/v3.6.16/SHA256SUMS",
         "staging_dir": str(tmp_path / "staging"),
     }
-    tasks = [{"quorum.etcd.member_binaries": options, "check_mode": check} for check in (True, False)]
+    tasks = [step_part("unpack", **options)]
     (tmp_path / "play.yml").write_text(yaml.safe_dump([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
-    predicted, unpacked = run([str(tmp_path / "play.yml")], tmp_path)
-    assert (predicted.changed, unpacked.result["version"], len(mirror.downloads)) == (True, "3.6.16", 1)
+    (unpacked,) = run([str(tmp_path / "play.yml")], tmp_path)
+    assert (unpacked.result["version"], len(mirror.downloads)) == ("3.6.16", 1)

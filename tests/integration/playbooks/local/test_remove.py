@@ -12,6 +12,7 @@ import yaml
 
 from etcd_testbed import Cluster
 from tests.support.ansible_playbook import run
+from tests.support.step_parts import local_leases
 
 
 @pytest.mark.etcd(size=3)
@@ -38,13 +39,12 @@ def test_a_member_that_the_cluster_knows_by_another_name_is_left_alone(
     play = {
         "hosts": "etcd",
         "gather_facts": False,
-        # The default directory needs root.
-        "module_defaults": {"quorum.etcd.etcd_host_lease": {"directory": str(tmp_path / "leases")}},
         "tasks": [{"ansible.builtin.include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "remove"}}],
     }
     playbook = tmp_path / "remove.yml"
     playbook.write_text(yaml.safe_dump([play]))
-    ended = run([str(playbook), inventory, "--extra-vars=etcd_cluster_member=n2", *arguments], tmp_path)
+    command = [str(playbook), inventory, "--extra-vars=etcd_cluster_member=n2", *arguments]
+    ended = run(command, tmp_path, local_leases(tmp_path / "leases"))
     (failure,) = {task.result["msg"] for task in ended if task.outcome == "failed"}
     assert failure.startswith("Refused (ambiguous_identity)")
     assert "belongs to the member etcd2" in failure

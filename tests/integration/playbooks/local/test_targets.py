@@ -7,7 +7,6 @@ All hosts are this machine. Their ssh, sudo and python are scripts that record h
 """
 
 import json
-import re
 import shlex
 import sys
 
@@ -17,6 +16,7 @@ import yaml
 from tests.integration.playbooks.local.ca_runs import Controller
 from tests.integration.playbooks.local.group import NAMES, failures, inventory
 from tests.support.ansible_playbook import run
+from tests.support.step_parts import sent_code
 
 pytestmark = pytest.mark.slow
 
@@ -73,5 +73,5 @@ def test_hosts_outside_the_limit_are_reached_with_their_own_variables(tmp_path, 
 def test_extra_variables_do_not_send_a_controller_step_to_a_host(tmp_path, templated):
     variables = {**templated, "ansible_connection": "ssh", "etcd_cluster_metrics_urls": "http://127.0.0.1:2381"}
     assert Controller(tmp_path).run("quorum.etcd.monitor", "-e", json.dumps(variables)).failures == []
-    on_host = set(re.findall(r"(?:ansible|plugins)\.modules\.(\w+)", (tmp_path / "payloads").read_text()))
-    assert (on_host, len(list((tmp_path / "etcd-monitoring").iterdir()))) == ({"member_discovery_info"}, 3)
+    on_host = sent_code((tmp_path / "payloads").read_text())
+    assert (on_host, len(list((tmp_path / "etcd-monitoring").iterdir()))) == ({"host_discovery"}, 3)

@@ -14,6 +14,7 @@ from etcd_testbed import releases
 from etcd_testbed.docker import ssh
 from tests.support.ansible_playbook import STOCK
 from tests.support.site import Site, hosts_with_systemd, shared_directory
+from tests.support.step_parts import step_part
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(600)]
 
@@ -71,7 +72,7 @@ def received_bytes(site):
 def test_an_archive_is_compressed_only_with_the_ssh_args_of_the_user(site, tmp_path, source):
     archive = site.folder / "release.tar"
     checksum = f"sha256:{hashlib.sha256(archive.read_bytes()).hexdigest()}"
-    task = {"quorum.etcd.member_binaries": {"archive": str(archive), "checksum": checksum, "staging_dir": "/opt/new"}}
+    task = step_part("unpack", archive=str(archive), checksum=checksum, staging_dir="/opt/new")
     if source == "variable":
         task["vars"] = {"ansible_ssh_args": DEFAULT}
     elif source == "environment":
@@ -88,12 +89,10 @@ def test_an_archive_is_compressed_only_with_the_ssh_args_of_the_user(site, tmp_p
 def test_a_snapshot_stays_private_in_both_directions(site, tmp_path):
     fetched = tmp_path / "fetched"
     fetched.touch(0o600)
-    upload = {"src": str(site.folder / "zeros"), "dest": "/root/copy", "owner": "root", "mode": "0600"}
     site.play_tasks(
         "n1",
-        {"quorum.etcd.host_copy": {**upload, "compare": False}},
-        {"quorum.etcd.host_copy": upload, "register": "again", "failed_when": "again is changed"},
-        {"quorum.etcd.member_backups": {"state": "fetched", "path": "/root/copy", "dest": str(fetched)}},
+        step_part("upload", src=str(site.folder / "zeros"), dest="/root/copy"),
+        step_part("fetch", src="/root/copy", dest=str(fetched)),
     )
     assert (fetched.read_bytes().count(0), fetched.stat().st_mode & 0o777) == (SIZE, 0o600)
     assert site.shell("n1", f"stat -c '%U %a' /root/copy; ls {REMOTE_TMP}") == "root 600"
@@ -102,6 +101,5 @@ def test_a_snapshot_stays_private_in_both_directions(site, tmp_path):
 
 
 def test_a_failed_upload_leaves_no_file(site):
-    upload = {"src": str(site.folder / "zeros"), "dest": "/missing/copy", "compare": False}
-    site.failure(site.write_play(tasks=[{"quorum.etcd.host_copy": upload}]))
+    site.failure(site.write_play(tasks=[step_part("upload", src=str(site.folder / "zeros"), dest="/missing/copy")]))
     assert (logins(site), site.shell("n1", f"ls {REMOTE_TMP}")) == (2, "")
