@@ -9,9 +9,11 @@ import copy
 import typing as t
 
 if t.TYPE_CHECKING:
+    from typing_extensions import ParamSpec
+
     from ..module_utils._functions.runner import Request
 
-    Parameters = t.ParamSpec("Parameters")
+    Parameters = ParamSpec("Parameters")
 
 Returned_co = t.TypeVar("Returned_co", bound=t.Mapping[str, t.Any], covariant=True)
 

@@ -71,7 +71,7 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "client_phase": clients.client_phase,
     "client_targets": clients.client_targets,
     "client_updates": clients.client_updates,
-    "connection": lambda run: group.connection(run, run.host),
+    "connection": lambda run: group.module_connection(run, run.host),
     "environment": _environment,
     "has_clients": clients.has_clients,
     "job_program": lambda _run: job_program(),

@@ -12,7 +12,7 @@ from . import role
 PEAKS = "/run/module-peaks"
 # Python runs this line of a .pth file at each start. VmHWM excludes child processes, such as etcd and etcdutl.
 RECORD_PEAK = (
-    "import atexit, sys; atexit.register(lambda: 'ansible.module_utils.basic' in sys.modules and "
+    "import atexit, sys; atexit.register(lambda: {'ansible.module_utils.basic', 'quorum_etcd'} & set(sys.modules) and "
     f"open('{PEAKS}', 'a', 1).writelines(line for line in open('/proc/self/status') if 'VmHWM' in line))\n"
 )
 

@@ -63,7 +63,7 @@ def deliver(
         dest, owner, files, secrets, live_files, reload_command, health_command, manifest, flags, force_reload
     )
     with _as_preflight_failure():
-        state: Delivered = {
+        state: ClientState = {
             "installed": _is_installed(dest),
             **_describe_certificate(client, certificate, request_timeout),
             **_describe_processes(client, processes),
@@ -74,8 +74,7 @@ def deliver(
     renewal_reason = state["due"]
     would_renew = check_mode and renewal_reason and certificate and certificate.get("ca")
     can_test_access = state["installed"] and not renewal_reason
-    return {
-        **state,
+    report: Delivered = {
         "changed": bool(delivery.differences or delivery.needs_reload or would_renew),
         "access_problem": _access_problem(dest, access, request_timeout) if access and can_test_access else "",
         "changed_paths": list(dict.fromkeys(difference.path for difference in delivery.differences)),
@@ -84,6 +83,7 @@ def deliver(
         "diff": _delivery_diff(delivery, dest, renewal_reason),
         "warnings": [warning] if warning else [],
     }
+    return t.cast(Delivered, {**state, **report})
 
 
 def request_reload(

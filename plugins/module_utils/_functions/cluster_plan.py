@@ -179,10 +179,10 @@ def host_of(host: PlannedHost) -> Host:
         is_running=host["running"],
         outdated=tuple(host.get("outdated") or ()),
         first_start=InitialClusterConfig(first_start["initial_cluster"], first_start["state"]) if first_start else None,
-        past=_parse_prior_config(host.get("past") or {}),
+        past=_parse_prior_config(host.get("past", {})),
         raft_files=None if raft_files is None else _parse_raft_files(raft_files),
         release=host.get("release") or "",
-        changes=tuple(SettingChange(flag, *values) for flag, values in host.get("changes", {}).items()),
+        changes=tuple(SettingChange(flag, *values) for flag, values in (host.get("changes") or {}).items()),
         notes=tuple(host.get("notes") or ()),
     )
 

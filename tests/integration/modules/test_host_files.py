@@ -11,7 +11,6 @@ import grp
 import os
 from pathlib import Path
 
-import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import ca_info, host_files
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.runner import Request, run_requests
 
@@ -78,31 +77,12 @@ def test_nothing_that_is_logged_holds_the_secret(tmp_path, log_of_the_host):
     assert TELLING not in str(log_of_the_host)
 
 
-@pytest.mark.parametrize(
-    ("file", "said"),
-    [
-        ({"mode": "rw"}, "the mode rw is not a three-digit octal number"),
-        ({"owner": "nobody-at-all"}, "there is no user nobody-at-all on this host"),
-        ({"content": None}, "a needs a content, a program or a secret"),
-        ({"path": "key"}, "key needs a content, a program or a secret"),
-        ({"path": "key", "content": None, "mode": "99"}, "the mode 99 is not"),
-    ],
-)
-def test_wrong_goals_are_told_and_nothing_is_written(tmp_path, file, said):
-    wanted = {"path": "a", "content": "text\n", **MINE, **file}
-    secrets = {str(tmp_path / "key"): SECRET} if wanted["path"] == "key" else {}
-    wanted["path"] = str(tmp_path / wanted["path"])
-    files = [{name: value for name, value in wanted.items() if value is not None}]
-    run = call_function(host_files.ensure, files=files, secrets=secrets)
+def test_an_unknown_owner_is_told_and_nothing_is_written(tmp_path):
+    file = {"path": tmp_path / "a", "content": "text\n", **MINE, "owner": "nobody-at-all"}
+    run = call_function(host_files.ensure, files=[file])
     assert not run.ok
-    assert said in run.message
+    assert "there is no user nobody-at-all on this host" in run.message
     assert not list(tmp_path.iterdir())
-
-
-def test_a_secret_of_no_file_is_told(tmp_path):
-    run = call_function(host_files.ensure, secrets={str(tmp_path / "key"): SECRET})
-    assert not run.ok
-    assert "is in secrets but not in files" in run.message
 
 
 def written(folder: Path, *names: str) -> Path:

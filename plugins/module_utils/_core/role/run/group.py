@@ -88,13 +88,19 @@ def query_host(run: Run) -> str:
 
 
 def connection(run: Run, host: str) -> ConnectionOptions:
-    """Returns the connection options for a function on `host`. They work before and after a password change."""
-    is_changing = run.root_password and run.previous_root_password not in ("", run.root_password)
-    options = t.cast(ConnectionOptions, stored_connection(run, host))
+    """Returns the connection options for a function on `host`."""
+    options = t.cast(ConnectionOptions, module_connection(run, host))
     lost_votes = lost_vote_ids(run)
     if lost_votes:
         # A function cannot read the databases of the other members.
         options["lost_vote_ids"] = lost_votes
+    return options
+
+
+def module_connection(run: Run, host: str) -> Data:
+    """Returns the connection options of a module on `host`. They work before and after a password change."""
+    is_changing = run.root_password and run.previous_root_password not in ("", run.root_password)
+    options = stored_connection(run, host)
     if is_changing:
         options["previous_password"] = run.previous_root_password
     return options

@@ -5,6 +5,8 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION
+from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
 
 from tests.support.module_results import error, refused
 from tests.support.recorder import RUN_ID
@@ -171,6 +173,12 @@ def test_a_gate_gets_the_lost_votes_in_the_databases_of_running_members(is_runni
     run.host("h2")["running"] = is_running
     gate, _stop = play("members.stop", run.context("h3", move={"host": "h3"})).calls
     assert gate.args["connection"].get("lost_vote_ids") == expected
+
+
+def test_the_modules_in_a_reboot_hook_get_no_lost_votes_because_they_have_no_such_option():
+    run = Run()
+    run.observed("h2")["history"]["lost_votes"] = ["a3"]
+    assert set(VALUES["connection"](run.context("h3"))) <= set(CONNECTION)
 
 
 def test_a_gate_gets_no_lost_vote_that_another_member_contradicts():

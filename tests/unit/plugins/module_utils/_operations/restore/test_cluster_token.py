@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.cluster_token import restore_token
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import restored_cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.cluster_token import restore_token
 
 URLS = ["https://10.0.0.1:2380"]
 
