@@ -87,7 +87,7 @@ molecule: environment releases images ## Run the Molecule scenarios in container
 	@.venv/bin/python -m tools.scenarios $(SCENARIO)
 
 .PHONY: kills
-kills: environment releases images ## Interrupt a rolling upgrade after every task or module that makes a change [HOP=3.6-3.7]
+kills: environment releases images ## Interrupt a rolling upgrade after every task or call that makes a change [HOP=3.6-3.7]
 	@$(if $(HOP),$(ETCD_RELEASES) --brief --fetch $(subst -, ,$(HOP)))
 	@QUORUM_ETCD_HOPS=$(or $(HOP),3.6-3.7) .venv/bin/python -m tools.scenarios role_killed
 

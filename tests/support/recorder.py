@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import importlib
 import inspect
 import json
 import shutil
@@ -28,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options.converte
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, render_advice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import PREFIX
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.jobs import KINDS
+from ansible_collections.quorum.etcd.plugins.module_utils._functions.runner import function_named
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _inventory_variables, _leases, _plaintext, _step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import backup, change, lease, members
 
@@ -36,7 +36,6 @@ from tests.support import module_results
 CONTROLLER = "localhost"
 RUN_ID = "this-run"
 THIS_RUN = Holder(RUN_ID, "controller", "user", "site.yml", "play", "2027-01-01T00:00:00Z", 1, "1", "boot", "pid:[1]")
-FUNCTIONS = "ansible_collections.quorum.etcd.plugins.module_utils._functions"
 SUMMARY = "reports.summarize"
 HELD = _leases.Held("etcd", "/run/lease", ttl=420, wait_timeout=120, previous_run="", renewed_at=0, has_unit=False)
 _CA_ACCESS = {"directory": "0700", "group": None, "key": "0600"}
@@ -169,7 +168,7 @@ class Recorder:
         results = []
         for request in requests:
             file, _dot, name = request["name"].partition(".")
-            args = _checked_arguments(getattr(importlib.import_module(f"{FUNCTIONS}.{file}"), name), request["args"])
+            args = _checked_arguments(function_named(request["name"]), request["args"])
             results.append(self._call(host, file, name, args, request["check_mode"]))
             if request["required"] and results[-1].get("failed"):
                 break

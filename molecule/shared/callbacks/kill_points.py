@@ -8,12 +8,13 @@ from __future__ import annotations
 import os
 import re
 import signal
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call, End, Step
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import runner
+from ansible_collections.quorum.etcd.plugins.plugin_utils._call import Call
+from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
 
 LEASE_STEPS = ("lease.take", "lease.join", "hosts.inspect")
 """The steps that can take the lease, which they do not report as a change."""
@@ -40,20 +41,36 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._takes_lease = self._has_changed = False
         self._calls = 0
         if not os.environ.get("QUORUM_ETCD_KILL_AFTER"):
-            Step._execute = self._interrupting(Step._execute)  # type: ignore[method-assign]
+            self._interrupt_steps()
 
-    def _interrupting(self, run_module: Callable[..., Any]) -> Callable[..., Any]:
-        """Runs in the workers. A step ends before a module that follows a change, and the run is then killed."""
+    def _interrupt_steps(self) -> None:
+        """In the workers, a step then ends before a call that follows a change, and the run is killed."""
+        start, module = Step.start, Step.module
 
-        def run_or_end(step: Step, call: Call, check_mode: bool) -> Any:
-            if step.changed and not (check_mode or call.module.endswith("_info")):
-                self._calls += 1
-                point = f"{place_of(step.task, 'within')} before {call.module} #{self._calls}"
-                if self._left == 1 and point not in self._visited:
-                    raise End({"interrupted_at": point})
-            return run_module(step, call, check_mode)
+        def start_one_by_one(step: Step, *calls: Call[Any]) -> list[Any]:
+            results: list[Any] = []
+            for call in calls:
+                request = call.request(step.may_write)
+                has_changed = step.changed or any(result.get("changed") for result in results)
+                if has_changed and runner.may_change(runner.function_named(call.name)) and not request["check_mode"]:
+                    self._end_before(step, call.name)
+                results += start(step, call)
+                if call.required and results[-1].get("failed"):
+                    break
+            return results
 
-        return run_or_end
+        def module_or_end(step: Step, name: str, *arguments: Any, **options: Any) -> Any:
+            if step.changed and step.may_write and not (options.get("check_mode") or options.get("host")):
+                self._end_before(step, name)
+            return module(step, name, *arguments, **options)
+
+        Step.start, Step.module = start_one_by_one, module_or_end  # type: ignore[method-assign]
+
+    def _end_before(self, step: Step, name: str) -> None:
+        self._calls += 1
+        point = f"{place_of(step.task, 'within')} before {name} #{self._calls}"
+        if self._left == 1 and point not in self._visited:
+            raise End({"interrupted_at": point})
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:  # noqa: ARG002
         if self._interrupted_at:

@@ -35,8 +35,7 @@ def run_requests(requests: t.Iterable[Request], context: str, logs: bool) -> str
     """
     results = []
     for request in requests:
-        file, _dot, name = request["name"].rpartition(".")
-        function = getattr(importlib.import_module(f".{file}", __package__), name)
+        function = function_named(request["name"])
         if logs and may_change(function) and not request["check_mode"]:
             # Before the call, so that a killed one is noted too. The arguments may be secret.
             syslog.openlog(JOURNAL_IDENTIFIER)
@@ -45,6 +44,12 @@ def run_requests(requests: t.Iterable[Request], context: str, logs: bool) -> str
         if request["required"] and results[-1].get("failed"):
             break
     return json.dumps(results)
+
+
+def function_named(name: str) -> Function:
+    """Imports and returns a function such as `member_data.describe`."""
+    file, _dot, function = name.rpartition(".")
+    return t.cast(Function, getattr(importlib.import_module(f".{file}", __package__), function))
 
 
 def may_change(function: Function) -> bool:

@@ -10,7 +10,6 @@ import typing as t
 from ..state.model import Permission
 
 READWRITE = "readwrite"
-TEXT = "text"
 HEX = "hex"
 # As a range end, this means no upper limit. It is also the lowest key, because keys cannot be empty.
 _ZERO = b"\0"

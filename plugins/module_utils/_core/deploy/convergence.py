@@ -100,7 +100,6 @@ class _Planner:
         self.cluster = cluster
         self.moves: list[Move] = []
         self._observed_ids = frozenset(member.member_id for member in cluster.members)
-        self._remove_unlisted = remove_unlisted
 
     def advance(self, attempts: t.Sequence[_Attempt]) -> bool:
         """Adds the first candidate move that is not refused to the plan. Returns whether planning should continue.

@@ -3,10 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The action `step_part`, which runs a part of a step in a play without the role. See tests/support/step_parts.py."""
 
-import importlib
-
-from ansible_collections.quorum.etcd.plugins.module_utils import _functions
-from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_binaries, transfers
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_binaries, runner, transfers
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action
 from ansible_collections.quorum.etcd.plugins.plugin_utils._call import Call
 from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import EACH_HOST, writes
@@ -15,8 +12,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import binaries
 
 
 def call(step, function, arguments):
-    file, _dot, name = function.partition(".")
-    return step.call(Call(getattr(importlib.import_module(f"{_functions.__name__}.{file}"), name), **arguments))
+    return step.call(Call(runner.function_named(function), **arguments))
 
 
 def download(step, **release):

@@ -107,7 +107,6 @@ class Directories:
         surveys = [t.cast(Survey, host["survey"]) for host in informed or reachable or surveyed]
         with_rivals = [survey for survey in surveys if survey["rivals"]]
         self._survey = (with_rivals or surveys)[0]
-        self._options = options
         self._operation = operation_of(options)
         self._trusted: set[str] = set()
         for survey in surveys:

@@ -11,6 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.group i
     connection,
     desired_members,
     first_host,
+    lost_vote_ids,
     needs_raft_files,
     other_host,
     query_host,
@@ -80,6 +81,10 @@ def test_unlisted_members_are_endpoints_only_while_moves_are_applied():
     listed = [f"https://10.0.0.{number}:2379" for number in (1, 2, 3)]
     assert connection(run.context(), "h1")["endpoints"] == listed
     assert connection(run.context(move={"action": "restart"}), "h1")["endpoints"] == [*listed, "https://10.0.0.4:2379"]
+
+
+def test_a_host_without_options_knows_no_lost_votes():
+    assert lost_vote_ids(Run().context(options=None)) == []
 
 
 def test_the_connection_has_only_the_configured_credentials():
