@@ -101,5 +101,6 @@ def main() -> None:
     json.dump({"output": runner.run_requests(**decode(options["request"]))}, sys.stdout)
 
 
-if __name__ == "__main__":
+# ansible-test also runs this file, without options.
+if __name__ == "__main__" and OPTIONS.startswith("{"):
     main()

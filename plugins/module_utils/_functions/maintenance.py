@@ -81,7 +81,7 @@ def maintenance_data(outcome: Outcome, check_mode: bool) -> MaintenanceOutcome:
         **cluster_data(outcome.after),
         "plan": [step_data(step) for step in outcome.plan.steps],
         "done": [step_data(step) for step in outcome.done],
-        "defragmented": t.cast("list[Defragmented]", freed_data(outcome.freed)),
+        "defragmented": t.cast(t.List[Defragmented], freed_data(outcome.freed)),
         "waits": waits_data(outcome.waits),
         "warnings": list(outcome.warnings),
     }

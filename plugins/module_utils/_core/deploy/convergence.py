@@ -64,7 +64,7 @@ def plan_moves(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unli
     conflict = _check_unique_identities(desired)
     if conflict:
         return (Move(ADD_LEARNER, refusal=conflict),)
-    planner = _Planner(cluster, remove_unlisted)
+    planner = _Planner(cluster)
     while planner.advance(_next_attempts(planner.cluster, desired, remove_unlisted)):
         pass
     return tuple(planner.moves)
@@ -96,7 +96,7 @@ class _Attempt:
 class _Planner:
     """A membership plan in progress: the moves so far, and the cluster as it would be after them."""
 
-    def __init__(self, cluster: Cluster, remove_unlisted: bool) -> None:
+    def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
         self.moves: list[Move] = []
         self._observed_ids = frozenset(member.member_id for member in cluster.members)

@@ -174,7 +174,7 @@ class Saved(t.TypedDict):
     files: list[str]
 
 
-class Migration(StatusData):
+class Migration(StatusData):  # pylint: disable=duplicate-bases  # pylint counts TypedDict for each base
     """The cluster before a TLS migration, and each host's address and URLs in the inventory."""
 
     final_options: dict[str, Variables]
