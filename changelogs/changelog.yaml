@@ -752,6 +752,8 @@ releases:
         the identifier ``ansible-quorum.etcd``, without arguments.
       - The error for a cron expression in a schedule gives an example instead of
         a translation.
+      - The playbooks are faster, because the role starts no ``AnsibleModule`` for
+        its own work on the hosts.
       - ansible-doc lists the role's common variables once, under the entry point
         ``main``.
       - etcd_snapshot, etcd_backup, etcd_data_dir_snapshot - return ``snapshot.is_stale``.
@@ -774,4 +776,4 @@ releases:
       - The error for an invalid off-site command does not show its arguments.
     fragments:
     - 1.0.0.yml
-    release_date: '2027-01-06'
+    release_date: '2027-01-07'

@@ -10,9 +10,13 @@ import shutil
 import signal
 import socket
 
+import pytest
+
 from etcd_testbed.supervisor import Supervisor
 
 
+# The real supervisor is a process of its own, without the threads of pytest-xdist.
+@pytest.mark.filterwarnings("ignore:This process .* is multi-threaded:DeprecationWarning")
 def test_a_number_that_came_round_again_is_a_new_process(tmp_path):
     ours, supervisors = socket.socketpair()
     supervisor = Supervisor(supervisors, str(tmp_path / "root"))
