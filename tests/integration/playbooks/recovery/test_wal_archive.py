@@ -184,7 +184,9 @@ def test_new_hosts_are_restored_from_the_offsite_files_of_one_host(release, tmp_
     def required(moment):
         return {sent for sent, received in acknowledged.items() if float(received) < moment - 2 * INTERVAL}
 
-    source = {"restore_from": str(min(offsite.glob("*.db.age"))), "backup_identity": str(key.identity)}
+    # An earlier backup has no increments if a second one was taken before the archive's first run.
+    taken_at = min(offsite.glob("*.increment.age")).name.partition(".")[0]
+    source = {"restore_from": str(min(offsite.glob(f"{taken_at}.*.db.age"))), "backup_identity": str(key.identity)}
     with hosts_with_systemd(tmp_path / "new", *NAMES, version=release) as hosts:
         site = Site(tmp_path, hosts, **variables, **from_archive(release, tmp_path))
         install_age(site)
