@@ -347,8 +347,11 @@ class Step:
 
     def _send(self, target: Target, calls: t.Sequence[Call[Result]]) -> list[Data]:
         """Runs any deferred call and then the calls in one start of Python. Returns the results of the latter."""
-        deferred, self._deferred = self._deferred, None
-        requests = [call.request(self.may_write) for call in (*([deferred.call] if deferred else ()), *calls)]
+        deferred = self._deferred
+        self._deferred = None
+        if deferred:
+            calls = [deferred.call, *calls]
+        requests = [call.request(self.may_write) for call in calls]
         with self._showing_progress(target):
             results = target.call(requests)
         if deferred:

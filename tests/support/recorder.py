@@ -178,7 +178,7 @@ class Recorder:
         """Records a call and returns its result."""
         task = self._task
         environment = {key: value for variables in task.environment for key, value in variables.items()}
-        staging = next((one for one in self.stagings if one.is_open and one.host == host), None)
+        staging = next((staging for staging in self.stagings if staging.is_open and staging.host == host), None)
         is_secret = task.no_log and not task.diff
         upload = staging.uploaded if staging else ""
         call = ModuleCall(

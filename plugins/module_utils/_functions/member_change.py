@@ -78,7 +78,9 @@ def stage(
         _hide_foreign_units(differences["diff"])
         if not check_mode:
             if differences["changed"] or replaced_binary(find_service(run_in_task, opened.service).pid):
-                opened.program, opened.settings_file, opened.data_dir = program, settings_file, data_dir
+                opened.program = program
+                opened.settings_file = settings_file
+                opened.data_dir = data_dir
                 _stage_paths(opened, differences["changed_paths"], *host_files.parse_file_options(*requested))
             else:
                 opened.discard()
