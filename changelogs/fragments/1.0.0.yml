@@ -10,7 +10,7 @@ minor_changes:
   - The error for a cron expression in a schedule gives an example instead of a translation.
   - A root password file, a list of checksums and the key of a private CA may be in UTF-16.
   - show - the module is public.
-  - The playbooks are faster, because the role starts no ``AnsibleModule`` for its own work on the hosts.
+  - The playbooks are faster, because the role starts no ``AnsibleModule`` for its own work on the hosts, and the controller caches the collection's bytecode in ``~/.ansible``.
   - Each call of the role that may change a host is logged in its journal under the identifier ``ansible-quorum.etcd``, without arguments.
 removed_features:
   - The modules ``evaluate``, ``role_check`` and ``etcd_certificate_plan``, the filters ``log_complaints`` and ``option_problems``, and the test ``same_release``.

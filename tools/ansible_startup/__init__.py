@@ -14,7 +14,8 @@ from unittest import mock
 
 CACHE_VARIABLE = "QUORUM_ETCD_KEPT_BY_ANSIBLE"
 SUBDIRECTORIES = ("archives", "modules")
-PYTHON_PATH = (Path(__file__).parent, Path(__file__).parents[2] / "tests/testbed/etcd_testbed/images/python")
+ROOT = Path(__file__).parents[2]
+PYTHON_PATH = (Path(__file__).parent, ROOT / "tests/testbed/etcd_testbed/images/python")
 
 
 @contextmanager
@@ -34,6 +35,8 @@ def environment() -> dict[str, str]:
     """The environment variables that load sitecustomize.py into Ansible."""
     return {
         "PYTHONPATH": os.pathsep.join(filter(None, (*map(str, PYTHON_PATH), os.environ.get("PYTHONPATH")))),
+        # The collection's bytecode cache would otherwise be in each test's own ANSIBLE_HOME.
+        "PYTHONPYCACHEPREFIX": str(ROOT / ".cache" / "bytecode"),
         # Ansible's default, without compression.
         "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto -o ControlPersist=60s",
     }

@@ -5,7 +5,7 @@
 
 - packing each module with its imports, once per playbook run (a quarter of its CPU time);
 - compiling each template, once per task and host (a tenth);
-- compiling the collection's plugins, once per playbook run (a tenth);
+- compiling the plugins of collections, once per playbook run;
 - polling for results every millisecond;
 - compiling the module archive of each local task;
 - collecting garbage, although nearly all objects live until the process exits.
