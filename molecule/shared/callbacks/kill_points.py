@@ -14,7 +14,7 @@ from typing import Any
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import runner
 from ansible_collections.quorum.etcd.plugins.plugin_utils._call import Call
-from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Aborted, Step
 
 LEASE_STEPS = ("lease.take", "lease.join", "hosts.inspect")
 """The steps that can take the lease, which they do not report as a change."""
@@ -70,7 +70,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._calls += 1
         point = f"{place_of(step.task, 'within')} before {name} #{self._calls}"
         if self._left == 1 and point not in self._visited:
-            raise End({"interrupted_at": point})
+            raise Aborted({"interrupted_at": point})
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:  # noqa: ARG002
         if self._interrupted_at:
