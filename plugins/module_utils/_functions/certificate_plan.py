@@ -15,7 +15,7 @@ from .._core.refusals.refusal import Refusal
 from .._core.state.hosts import DATA
 from .._core.tls.ca_state import CA_OF, LEAF_FILES, given_cas, private_cas
 from .._core.tls.certificate_plan import CertificatePlan, HostCertificates, RenewalIntent
-from .._core.tls.certificates import ROTATE_FIRST, plan_certificates
+from .._core.tls.certificates import plan_certificates
 from .._core.tls.expiry import expiring_on
 from .._core.tls.trust import BUNDLE_OF, Chain
 from .._formats.pki.pem import certificate_texts
@@ -38,7 +38,7 @@ def plan_for_hosts(request: t.Mapping[str, t.Any], now: float) -> Result:
     plan = plan_certificates(ca_state, hosts, intent, chain_reader, now)
     if isinstance(plan, Refusal):
         raise Refused(plan)
-    return {"changed": False, "stage": ca_state.stage, **_plan_data(plan, hosts, request["hosts"])}
+    return {"changed": False, **_plan_data(plan, hosts, request["hosts"])}
 
 
 def _plan_data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], host_infos: t.Sequence[Result]) -> Result:
@@ -50,13 +50,7 @@ def _plan_data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], host_
     keyless_field = {"keyless": plan.keyless._asdict()} if plan.keyless else {}
     return {
         "hosts": [
-            {
-                "name": host.name,
-                "installs_ca": host.installs_ca,
-                "renews": host.renews,
-                "due": host.is_due,
-                "has_arrived": host.has_arrived,
-            }
+            {"name": host.name, "installs_ca": host.installs_ca, "renews": host.renews, "due": host.is_due}
             for host in plan.hosts
         ],
         "renews": list(plan.due),
@@ -65,7 +59,6 @@ def _plan_data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], host_
         "cut_off": plan.cut_off,
         "expired_cas": list(plan.recovery.extend),
         "restart_together": list(plan.recovery.restart),
-        "ca_problem": " ".join(f"{cause} {ROTATE_FIRST}" for cause in plan.recovery.causes),
         "ca_causes": list(plan.recovery.causes),
         "due": due_files,
         **keyless_field,

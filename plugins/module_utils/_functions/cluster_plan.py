@@ -8,14 +8,14 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._core.deploy.deployment import BOOTSTRAP, WIPE, Deployment, deploy, deploy_dual_scheme
+from .._core.deploy.deployment import BOOTSTRAP, Deployment, deploy, deploy_dual_scheme
 from .._core.deploy.move import DOWNGRADE, RESTART, RESTORE
 from .._core.member.plan_warnings import unlisted_warning
 from .._core.output.deployment_text import DueCertificate, plan_text
 from .._core.output.report import cluster_data, finding_data, member_data, move_data
 from .._core.records.cluster import PlanData
 from .._core.refusals.duplicates import check_endpoints_distinct, check_hosts_distinct
-from .._core.refusals.refusal import MEMBER_NOT_FOUND, Refusal
+from .._core.refusals.refusal import Refusal
 from .._core.rollout.downgrade_plan import downgrade
 from .._core.rollout.limit import limit_plan
 from .._core.rollout.upgrade import UPGRADE, upgrade
@@ -44,7 +44,6 @@ class DeploymentPlan(PlanData):
 
     # The error with which the running members have rejected the connection.
     rejection: Result | None
-    wipe: list[str]
     checks: list[Result]
     diff: dict[str, str]
     warnings: list[Text]
@@ -104,27 +103,15 @@ def plan_deployment(
 
         has_password = bool(connection.get("password") or connection.get("root_password_file"))
         planner = restoration_planner(listed, overrides, restore_from, restore_token, has_password)
-    planner = _limit_planner(limit, listed, planner)
+    planner = _limit_planner(limit, planner)
     decision = _decide_unseen(planner) if assume_stopped else _decide(planner, connection, hosts, wait_timeout)
-    result = result_of(decision, listed, [DueCertificate(**certificate) for certificate in certificates])
-    names = [host.name for host in listed]
-    if rebuild and rebuild not in names:
-        result["warnings"].append(
-            f"No host is named {rebuild}, so none is rebuilt. Set rebuild to one of: {', '.join(names)}."
-        )
-    return result
+    return result_of(decision, listed, [DueCertificate(**certificate) for certificate in certificates])
 
 
-def _limit_planner(limit: t.Sequence[str], hosts: t.Sequence[Host], planner: Planner) -> Planner:
-    """Returns a planner that changes only the hosts in `limit`, if any. Raises Refused for an unknown name."""
+def _limit_planner(limit: t.Sequence[str], planner: Planner) -> Planner:
+    """Returns a planner that changes only the hosts in `limit`, if any."""
     if not limit:
         return planner
-    names = [host.name for host in hosts]
-    for name in limit:
-        if name not in names:
-            raise Refused(
-                Refusal(MEMBER_NOT_FOUND, f"no host is named {name}", f"Set limit to some of: {', '.join(names)}.")
-            )
     return lambda cluster: limit_plan(planner(cluster), limit)
 
 
@@ -248,7 +235,6 @@ def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCe
         "plan": [move_data(move) for move in deployment.moves],
         "sequence": [move_data(move) for move in deployment.sequence],
         "bootstrap": _names_with_action(deployment, BOOTSTRAP),
-        "wipe": _names_with_action(deployment, WIPE),
         "start": list(deployment.starts),
         "restart": _names_with_action(deployment, RESTART),
         "restore": _names_with_action(deployment, RESTORE),

@@ -7,13 +7,12 @@ from __future__ import annotations
 
 import pytest
 import yaml
-from ansible_collections.quorum.etcd.plugins.module_utils._functions.cluster_plan import plan_deployment
 
 from etcd_testbed import releases
 from tests.support.ansible_playbook import run
 
 from ..inventory_plugin.listing import InventoryFile
-from .driver import call_function, ensure, run_main, untouched
+from .driver import ensure, run_main, untouched
 
 
 @pytest.mark.etcd(size=1)
@@ -78,19 +77,6 @@ def test_inventory_parses_options_like_a_module(cluster, tmp_path):
     refused = file.list()
     assert refused.failed
     assert "validate_certs" in refused.said
-
-
-@pytest.mark.etcd(size=1)
-def test_rebuild_of_an_unknown_host_warns(cluster):
-    data = {
-        "state": "data",
-        "member_id": f"{cluster['etcd1'].member_id:x}",
-        "cluster_id": ensure(cluster, name="etcd1")["cluster_id"],
-    }
-    host = {"name": "etcd1", "peer_urls": [cluster["etcd1"].peer_url], "running": True, "data_dir": data}
-    result = call_function(plan_deployment, connection=cluster.connection, hosts=[host], rebuild=["ETCD1"])
-    assert not result.changed
-    assert "ETCD1" in result.warnings
 
 
 @pytest.mark.expensive

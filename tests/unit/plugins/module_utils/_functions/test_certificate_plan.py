@@ -64,7 +64,8 @@ def test_the_plan_reads_real_certificates():
     old, new = trustme.CA(), trustme.CA()
     has = {"server": leaf(old), "ca": pem(old), "peer_ca": None}
     both = plan(found(**has), pem(old) + pem(new), private=False)
-    assert both["hosts"] == [{"name": "n1", "installs_ca": True, "renews": False, "due": True, "has_arrived": False}]
+    assert both["hosts"] == [{"name": "n1", "installs_ca": True, "renews": False, "due": True}]
+    assert not both["has_arrived"]
     assert refusal(found({"server": leaf(new)}, **has), pem(new), private=False) == "untrusted_certificate"
     assert refusal(found({"server": leaf(new)}), pem(new), private=False) is None
     with pytest.raises(EtcdError, match=r"server\.crt of n1"):
