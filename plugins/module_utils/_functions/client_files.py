@@ -30,9 +30,8 @@ if t.TYPE_CHECKING:
 _RENEW_BEFORE_DAYS = 30.0
 
 
-class Delivered(ClientState, Outcome, total=False):
-    # Whether the client was reloaded, or would be in check mode.
-    reloaded: bool
+class Delivered(ClientState, Outcome):
+    """The result of `deliver`."""
 
 
 def deliver(
@@ -79,7 +78,6 @@ def deliver(
         "access_problem": _access_problem(dest, access, request_timeout) if access and can_test_access else "",
         "changed_paths": list(dict.fromkeys(difference.path for difference in delivery.differences)),
         "interrupted": delivery.was_interrupted,
-        "reloaded": delivery.needs_reload and not warning,
         "diff": _delivery_diff(delivery, dest, renewal_reason),
         "warnings": [warning] if warning else [],
     }

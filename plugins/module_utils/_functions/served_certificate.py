@@ -14,24 +14,13 @@ if t.TYPE_CHECKING:
     from .._core.records.checks import Handshake
 
 
-class Served(t.TypedDict):
-    url: str
-    # The SHA-256 fingerprint of the certificate that the URL serves.
-    fingerprint: str | None
-
-
-class ServedResult(Outcome):
-    # In the order of the handshakes.
-    served: list[Served]
-
-
 def verify_served_certificates(
     *,
     certificates: t.Sequence[Handshake],
     listen_urls: t.Sequence[str] = (),
     request_timeout: float = 5.0,
     wait_timeout: float = 10.0,
-) -> ServedResult:
+) -> Outcome:
     """Verifies the certificates that the URLs serve and accept. Raises EtcdError, InvalidEndpoint.
 
     Handshakes are retried for `wait_timeout` seconds, because they can fail while files are being replaced. If a name
@@ -48,8 +37,5 @@ def verify_served_certificates(
         )
         for options in certificates
     ]
-    served: list[Served] = []
-    for handshake in verify_certificates(checks, request_timeout, wait_timeout):
-        fingerprint = handshake.certificate.fingerprint if handshake.certificate else None
-        served.append({"url": handshake.url, "fingerprint": fingerprint})
-    return {"changed": False, "served": served}
+    verify_certificates(checks, request_timeout, wait_timeout)
+    return {"changed": False}

@@ -519,7 +519,7 @@ def test_client_files(disk, tmp_path):
     with disk.loses_nothing():
         assert host.deliver()["changed"]
     with disk.loses_nothing():
-        assert host.deliver(CHANGED)["reloaded"]
+        assert (host.deliver(CHANGED)["changed"], host.reloads) == (True, 2)
 
 
 def test_monitoring_files(disk):

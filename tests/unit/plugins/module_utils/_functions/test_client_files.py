@@ -74,13 +74,9 @@ def host(tmp_path):
 def test_only_a_change_reloads_the_client(host):
     assert host.deliver(check_mode=True)["changed"]
     assert not host.dest.exists()
-    results = [host.deliver(), host.deliver(), host.deliver(CHANGED), host.deliver(live_files=["client.env"])]
-    assert [(one["changed"], one["reloaded"]) for one in results] == [
-        (True, True),
-        (False, False),
-        (True, True),
-        (True, False),
-    ]
+    deliveries = [{}, {}, {"files": CHANGED}, {"live_files": ["client.env"]}]
+    results = [(host.deliver(**options)["changed"], host.reloads) for options in deliveries]
+    assert results == [(True, 1), (False, 1), (True, 2), (True, 2)]
     assert (host.reloads, sorted(path.name for path in host.dest.iterdir())) == (2, ["ca.crt", "client.env"])
 
 
@@ -139,7 +135,9 @@ def test_a_failed_reload_is_repeated(host, fault):
     assert host.fails(CHANGED) == host.fails(CHANGED) == "restart_failed"
     assert host.deliver(CHANGED, check_mode=True)["interrupted"]
     (host.folder / fault).unlink()
-    assert [host.deliver(CHANGED)["reloaded"] for _run in range(2)] == [True, False]
+    before = host.reloads
+    results = [(host.deliver(CHANGED)["changed"], host.reloads - before) for _run in range(2)]
+    assert results == [(True, 1), (False, 1)]
 
 
 def test_the_first_files_may_precede_the_client(host):
@@ -167,7 +165,7 @@ def test_bad_input_changes_nothing(host, options):
 def test_a_pod_that_is_not_installed_yet_is_not_reloaded(host):
     manifest = host.folder / "pod.yaml"
     options = {"manifest": str(manifest), "flags": {"etcd-servers": "https://a:1"}, "reload_command": []}
-    assert not host.deliver(**options)["reloaded"]
+    assert {"prepared": "The client is reloaded.\n"} not in host.deliver(**options)["diff"]
     manifest.write_text("kind: Pod\n")
     assert host.fails(CHANGED, **options) == "preflight_failed"
     assert (host.dest / "client.env").read_text() == FILES["client.env"]
