@@ -15,8 +15,8 @@ from .._operations.archive.bucket import Bucket
 from .._operations.backup.encrypted import NO_IDENTITY
 from .._operations.backup.snapshot_records import parse_members
 from .._operations.backup.staging import remove_abandoned
-from .._operations.backup.verification import path_error
 from .results import Outcome
+from .transfers import refusing_os_errors
 
 if t.TYPE_CHECKING:
     from .._core.records.snapshots import ArchiveData
@@ -34,7 +34,7 @@ def collect(snapshot: t.Mapping[str, t.Any], until: str, stops_at_target: bool, 
     `stops_at_target`, the bundle has only the increments that a replay to `until` needs.
     """
     backup = Snapshot(**{**snapshot, "members": parse_members(snapshot["members"])})
-    try:
+    with refusing_os_errors(staging):
         remove_abandoned(staging)
         with tempfile.TemporaryDirectory(dir=os.path.dirname(staging)) as work:
             bucket = Bucket(Location(os.path.dirname(backup.path)), NO_IDENTITY, work, backup=backup.path)
@@ -42,5 +42,3 @@ def collect(snapshot: t.Mapping[str, t.Any], until: str, stops_at_target: bool, 
             if selected:
                 os.replace(selected.bundle, staging)
         return {"archive": selected.archive if selected else None, "warnings": bucket.warnings}
-    except OSError as error:
-        raise path_error(staging, error) from error

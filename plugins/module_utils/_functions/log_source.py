@@ -8,9 +8,9 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from .._operations.backup.verification import path_error
 from .._operations.restore.member_logs import open_member_data
 from .._operations.restore.replay_source import Archived, Source
+from .transfers import refusing_os_errors
 
 if t.TYPE_CHECKING:
     from .member_logs import LogSource
@@ -20,8 +20,5 @@ if t.TYPE_CHECKING:
 def open_source(log: LogSource) -> t.Iterator[Source]:
     """Yields the source of the entries. An OSError, also one of the caller's block, becomes a refusal."""
     archived = Archived(**log["archived"]) if log["archived"] else None
-    try:
-        with open_member_data(log["data_dir"], log["wal_dir"], log["suffix"]) as paths:
-            yield Source(paths if log["uses_wal"] else None, archived)
-    except OSError as error:
-        raise path_error(log["data_dir"], error) from error
+    with refusing_os_errors(log["data_dir"]), open_member_data(log["data_dir"], log["wal_dir"], log["suffix"]) as paths:
+        yield Source(paths if log["uses_wal"] else None, archived)

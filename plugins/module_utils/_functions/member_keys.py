@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import typing as t
 
@@ -17,7 +16,7 @@ from .._core.refusals.refusal import KEYS_DIFFER, Check, Refusal, run_checks
 from .._operations.backup.snapshot import take_snapshot
 from .._operations.backup.snapshot_records import snapshot_data
 from .._operations.backup.staging import give_to_owner, remove_abandoned
-from .._operations.backup.verification import path_error, require_unchanged
+from .._operations.backup.verification import require_unchanged
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.unauthenticated import with_metrics
@@ -38,6 +37,7 @@ from .._operations.keys.spool import read_records, read_writes
 from .connection import connection_of
 from .failures import failure_result
 from .results import Outcome
+from .transfers import refusing_os_errors
 
 if t.TYPE_CHECKING:
     from .._core.records.connection import ConnectionOptions
@@ -77,7 +77,7 @@ class Written(Outcome, WrittenKeys, _Recheck):
 
 def save(connection: ConnectionOptions, staging: str, stall_timeout: float = 60.0) -> Saved:
     """Saves a snapshot of the cluster in the temporary file `staging`, from where the controller fetches it."""
-    with _refusing_os_errors(staging), EndpointPool(connection_of(connection)) as pool:
+    with refusing_os_errors(staging), EndpointPool(connection_of(connection)) as pool:
         remove_abandoned(staging)
         taken = take_snapshot(pool, staging, stall_timeout, check_mode=False)
         if taken.refusal:
@@ -90,7 +90,7 @@ def save(connection: ConnectionOptions, staging: str, stall_timeout: float = 60.
 
 def search(path: str, patterns: t.Sequence[str] = (), revision: int | None = None) -> SearchedHistory:
     """Finds the deletions in a database's own history, and the writes to the keys that match `patterns`."""
-    with _refusing_os_errors(path):
+    with refusing_os_errors(path):
         return {"found": search_history(path, patterns, revision)}
 
 
@@ -116,7 +116,7 @@ def plan(
     """
     unmatched: list[str] = []
     managers = managers or {}
-    with _refusing_os_errors(path or staging), EndpointPool(connection_of(connection)) as pool:
+    with refusing_os_errors(path or staging), EndpointPool(connection_of(connection)) as pool:
         if path:
             remove_abandoned(staging)
             unmatched, managers = select_keys(path, patterns, staging, revision)
@@ -158,7 +158,7 @@ def write(
     No value later than `backup_revision` is overwritten. `wait_timeout` limits the retries of a request, and how late
     Kubernetes may reserve a port or address. A failure is returned together with the keys that were written before it.
     """
-    with _refusing_os_errors(path), EndpointPool(connection_of(connection)) as pool, open(path, "rb") as file:
+    with refusing_os_errors(path), EndpointPool(connection_of(connection)) as pool, open(path, "rb") as file:
         if check_mode:
             return {"changed": any(read_writes(file)), "outcomes": {}}
         keyspace = Keyspace(pool, wait_timeout)
@@ -173,15 +173,6 @@ def write(
             failure = {"failed": True, **failure_result(cause)}
     outcomes = writer.tally.outcomes
     return {**recheck, **failure, "changed": rules.has_writes(outcomes), "outcomes": outcomes}
-
-
-@contextlib.contextmanager
-def _refusing_os_errors(path: str) -> t.Iterator[None]:
-    """Converts an OSError to a refusal that names the error's file, or else `path`."""
-    try:
-        yield
-    except OSError as error:
-        raise path_error(path, error) from error
 
 
 def _run_check(accept: t.Sequence[str], check: Check) -> tuple[str, ...]:
