@@ -42,7 +42,7 @@ class _Loader(SourceFileLoader):
     def get_data(self, path: str) -> bytes:
         return super().get_data(self._cache_file() if path.endswith(".pyc") else path)
 
-    def set_data(self, _path: str, data: t.Any, **options: t.Any) -> None:
+    def set_data(self, _path: str, data: t.Any, **options: t.Any) -> None:  # type: ignore[override]
         super().set_data(self._cache_file(), data, **options)
 
     def _cache_file(self) -> str:
