@@ -12,20 +12,23 @@ when it modifies them.
 
 from __future__ import annotations
 
-import struct
 import typing as t
 
 from .database import Meta, ReadAt, meta_page
-from .database_pages import Child, DamagedPage, Database, Element
+from .database_pages import (
+    BRANCH,
+    BRANCH_PAGE,
+    BUCKET,
+    IS_BUCKET,
+    LEAF,
+    LEAF_PAGE,
+    PAGE,
+    Child,
+    DamagedPage,
+    Database,
+    Element,
+)
 
-_PAGE = struct.Struct("<QHHI")
-_BRANCH_PAGE = 0x01
-_LEAF_PAGE = 0x02
-_BRANCH = struct.Struct("<IIQ")
-_LEAF = struct.Struct("<IIII")
-_BUCKET = struct.Struct("<QQ")
-_NUMBER = struct.Struct("<Q")
-_IS_BUCKET = 0x01
 _MAX_ELEMENTS = 0xFFFF
 
 Values = t.Mapping[bytes, bytes]
@@ -44,7 +47,7 @@ def empty_database(page_size: int) -> bytes:
     for transaction in (0, 1):
         _offset, content = meta_page(Meta(page_size, root=2, pages=3, transaction=transaction))
         pages.append(content)
-    pages.append(_PAGE.pack(2, _LEAF_PAGE, 0, 0))
+    pages.append(PAGE.pack(2, LEAF_PAGE, 0, 0))
     return b"".join(page.ljust(page_size, b"\0") for page in pages)
 
 
@@ -68,7 +71,7 @@ class Transaction:
     def replace(self, bucket: bytes, values: Values) -> None:
         """Replaces the entire content of a bucket."""
         root = self._add_leaf(Element(0, key, value) for key, value in sorted(values.items()))
-        self._buckets[bucket] = _BUCKET.pack(root, 0)
+        self._buckets[bucket] = BUCKET.pack(root, 0)
 
     def names(self) -> list[bytes]:
         """Returns the names of all buckets."""
@@ -89,11 +92,11 @@ class Transaction:
         # Each branch up to the root is copied, so that it points to the copy of its last child.
         for *siblings, last in reversed(branches):
             number = self._add_branch([*siblings, Child(last.key, number)])
-        self._buckets[bucket] = _BUCKET.pack(number, 0)
+        self._buckets[bucket] = BUCKET.pack(number, 0)
 
     def file_writes(self) -> tuple[Write, ...]:
         """Returns the writes to perform on the file, in order. The last one commits the transaction."""
-        root = self._add_leaf(Element(_IS_BUCKET, name, value) for name, value in sorted(self._buckets.items()))
+        root = self._add_leaf(Element(IS_BUCKET, name, value) for name, value in sorted(self._buckets.items()))
         meta = Meta(self._meta.page_size, root, self._next_page, self._meta.transaction + 1)
         return (*self._pages, Write(*meta_page(meta)))
 
@@ -104,10 +107,10 @@ class Transaction:
         data = bytearray()
         for position, element in enumerate(elements):
             # The offset is relative to the element's header.
-            start = (len(elements) - position) * _LEAF.size + len(data)
-            headers += _LEAF.pack(element.flags, start, len(element.key), len(element.value))
+            start = (len(elements) - position) * LEAF.size + len(data)
+            headers += LEAF.pack(element.flags, start, len(element.key), len(element.value))
             data += element.key + element.value
-        return self._add_page(_LEAF_PAGE, len(elements), bytes(headers + data))
+        return self._add_page(LEAF_PAGE, len(elements), bytes(headers + data))
 
     def _add_branch(self, children: t.Sequence[Child]) -> int:
         """Appends a branch page with these children, and returns its number."""
@@ -115,10 +118,10 @@ class Transaction:
         keys = bytearray()
         for position, child in enumerate(children):
             # The offset is relative to the element's header.
-            start = (len(children) - position) * _BRANCH.size + len(keys)
-            headers += _BRANCH.pack(start, len(child.key), child.number)
+            start = (len(children) - position) * BRANCH.size + len(keys)
+            headers += BRANCH.pack(start, len(child.key), child.number)
             keys += child.key
-        return self._add_page(_BRANCH_PAGE, len(children), bytes(headers + keys))
+        return self._add_page(BRANCH_PAGE, len(children), bytes(headers + keys))
 
     def _add_page(self, kind: int, count: int, content: bytes) -> int:
         """Appends a page, with overflow pages as needed, and returns its number."""
@@ -126,8 +129,8 @@ class Transaction:
             raise DamagedPage("a page exceeds the maximum number of keys")
         size = self._meta.page_size
         number = self._next_page
-        page_count = (_PAGE.size + len(content) + size - 1) // size
-        page = _PAGE.pack(number, kind, count, page_count - 1) + content
+        page_count = (PAGE.size + len(content) + size - 1) // size
+        page = PAGE.pack(number, kind, count, page_count - 1) + content
         self._pages.append(Write(number * size, page.ljust(page_count * size, b"\0")))
         self._next_page += page_count
         return number

@@ -14,13 +14,13 @@ from dataclasses import dataclass
 
 from .database import MAX_PAGE_BYTES, ReadAt, newest_meta
 
-_PAGE = struct.Struct("<QHHI")
-_BRANCH_PAGE = 0x01
-_LEAF_PAGE = 0x02
-_BRANCH = struct.Struct("<IIQ")
-_LEAF = struct.Struct("<IIII")
-_BUCKET = struct.Struct("<QQ")
-_IS_BUCKET = 0x01
+PAGE = struct.Struct("<QHHI")
+BRANCH_PAGE = 0x01
+LEAF_PAGE = 0x02
+BRANCH = struct.Struct("<IIQ")
+LEAF = struct.Struct("<IIII")
+BUCKET = struct.Struct("<QQ")
+IS_BUCKET = 0x01
 _META_PAGES = 2
 # The limit for a bucket that is read whole. The user and role buckets are the largest of these.
 _MAX_BUCKET_BYTES = 1 << 25
@@ -76,11 +76,11 @@ class Page:
 
         The result is empty unless all keys have this size and a value, and follow each other without gaps.
         """
-        header_size = _LEAF.size
-        header = _PAGE.size
+        header_size = LEAF.size
+        header = PAGE.size
         start = header + self.count * header_size
         end = start
-        for _flags, offset, size, value_size in _LEAF.iter_unpack(self.content[header:start]):
+        for _flags, offset, size, value_size in LEAF.iter_unpack(self.content[header:start]):
             if header + offset != end or size != key_size or not value_size:
                 return b""
             end += size + value_size
@@ -89,11 +89,11 @@ class Page:
 
     def children(self) -> t.Iterator[Child]:
         """Yields the children of a branch page. Raises DamagedPage."""
-        end = _PAGE.size + self.count * _BRANCH.size
+        end = PAGE.size + self.count * BRANCH.size
         if end > len(self.content):
             raise _out_of_bounds(self)
-        for element in range(_PAGE.size, end, _BRANCH.size):
-            offset, size, number = _BRANCH.unpack_from(self.content, element)
+        for element in range(PAGE.size, end, BRANCH.size):
+            offset, size, number = BRANCH.unpack_from(self.content, element)
             start = end
             end = end + size
             if element + offset != start or end > len(self.content):
@@ -165,12 +165,12 @@ class Database:
 
     def _read_key(self, number: int, position: int, overflow: int) -> bytes:
         """Reads the key of the element at `position` in the leaf page `number`, without reading the whole page."""
-        element = _PAGE.size + position * _LEAF.size
+        element = PAGE.size + position * LEAF.size
         size = self.meta.page_size * (1 + overflow)
         start = number * self.meta.page_size + element
-        header = self._read_at(start, _LEAF.size)
-        if len(header) == _LEAF.size:
-            _flags, offset, key_size, _value_size = _LEAF.unpack(header)
+        header = self._read_at(start, LEAF.size)
+        if len(header) == LEAF.size:
+            _flags, offset, key_size, _value_size = LEAF.unpack(header)
             if element + offset + key_size <= size and key_size <= MAX_KEY_SIZE:
                 return self._read_at(start + offset, key_size)
         raise DamagedPage(f"page {number} has an out-of-bounds element")
@@ -189,7 +189,7 @@ class Database:
         """Maps each bucket name to its stored value: the root page number, or an inline page."""
         buckets = {}
         for leaf in self._leaves(self._page(self.meta.root)):
-            buckets.update({name: value for flags, name, value in leaf.elements() if flags & _IS_BUCKET})
+            buckets.update({name: value for flags, name, value in leaf.elements() if flags & IS_BUCKET})
         return buckets
 
     def _leaves(self, root: Page) -> t.Iterator[Page]:
@@ -222,15 +222,15 @@ class Database:
         """Returns whether a page is a leaf, its element count, and its number of overflow pages."""
         if not _META_PAGES <= number < self.meta.pages:
             raise DamagedPage(f"page {number} is referenced but does not exist")
-        header = self._read_at(number * self.meta.page_size, _PAGE.size)
-        if len(header) < _PAGE.size:
+        header = self._read_at(number * self.meta.page_size, PAGE.size)
+        if len(header) < PAGE.size:
             raise DamagedPage(f"page {number} lies beyond the end of the file")
-        stored_number, flags, count, overflow = _PAGE.unpack(header)
-        if stored_number != number or flags not in (_BRANCH_PAGE, _LEAF_PAGE) or number + overflow >= self.meta.pages:
+        stored_number, flags, count, overflow = PAGE.unpack(header)
+        if stored_number != number or flags not in (BRANCH_PAGE, LEAF_PAGE) or number + overflow >= self.meta.pages:
             raise DamagedPage(f"page {number} is not the expected branch or leaf page")
-        if not count and flags == _BRANCH_PAGE:
+        if not count and flags == BRANCH_PAGE:
             raise DamagedPage(f"page {number} has no child pages")
-        return flags == _LEAF_PAGE, count, overflow
+        return flags == LEAF_PAGE, count, overflow
 
 
 _CYCLE_MESSAGE = "the pages form a cycle or exceed the page limit"
@@ -238,28 +238,28 @@ _CYCLE_MESSAGE = "the pages form a cycle or exceed the page limit"
 
 def _bucket_root(value: bytes) -> int:
     """Returns the root page number in a bucket's stored value; 0 for an inline bucket."""
-    if len(value) < _BUCKET.size:
+    if len(value) < BUCKET.size:
         raise DamagedPage("a bucket has no root page")
-    root: int = _BUCKET.unpack_from(value)[0]
+    root: int = BUCKET.unpack_from(value)[0]
     return root
 
 
 def _inline_page(value: bytes) -> Page:
     """Returns the leaf page that is embedded in a small bucket's stored value."""
-    content = value[_BUCKET.size :]
-    if len(content) < _PAGE.size:
+    content = value[BUCKET.size :]
+    if len(content) < PAGE.size:
         raise DamagedPage("a bucket has no root page")
-    _number, flags, count, _overflow = _PAGE.unpack_from(content)
-    if flags != _LEAF_PAGE:
+    _number, flags, count, _overflow = PAGE.unpack_from(content)
+    if flags != LEAF_PAGE:
         raise DamagedPage("a bucket's inline page is not a leaf page")
     return Page(number=0, is_leaf=True, count=count, content=content)
 
 
 def _leaf_element(page: Page, position: int) -> Element:
     """Returns the element at this position in a leaf page. Raises DamagedPage."""
-    header_start = _PAGE.size + position * _LEAF.size
+    header_start = PAGE.size + position * LEAF.size
     try:
-        flags, offset, key_size, value_size = _LEAF.unpack_from(page.content, header_start)
+        flags, offset, key_size, value_size = LEAF.unpack_from(page.content, header_start)
     except struct.error as error:
         raise _out_of_bounds(page) from error
     key_start = header_start + offset
@@ -272,7 +272,7 @@ def _leaf_element(page: Page, position: int) -> Element:
 def _branch_child(page: Page, position: int) -> int:
     """Returns the page number of the child at this position in a branch page. Raises DamagedPage."""
     try:
-        _offset, _size, number = _BRANCH.unpack_from(page.content, _PAGE.size + position * _BRANCH.size)
+        _offset, _size, number = BRANCH.unpack_from(page.content, PAGE.size + position * BRANCH.size)
     except struct.error as error:
         raise _out_of_bounds(page) from error
     return number  # type: ignore[no-any-return]

@@ -16,19 +16,12 @@ import typing as t
 
 from ..wire_format import Malformed
 from .database import ReadAt, newest_meta
-from .database_pages import MAX_KEY_SIZE, DamagedPage
+from .database_pages import BRANCH, BRANCH_PAGE, BUCKET, IS_BUCKET, LEAF, LEAF_PAGE, MAX_KEY_SIZE, PAGE, DamagedPage
 
-_HEADER = struct.Struct("<QHHI")
-_BRANCH_PAGE = 0x01
-_LEAF_PAGE = 0x02
 _META_PAGE = 0x04
 _FREELIST_PAGE = 0x10
-_BRANCH = struct.Struct("<IIQ")
-_LEAF = struct.Struct("<IIII")
 _ELEMENT_SIZE = 16
-_BUCKET = struct.Struct("<QQ")
 _PAGE_NUMBER = struct.Struct("<Q")
-_IS_BUCKET = 0x01
 _META_PAGES = 2
 _LONG_FREELIST = 0xFFFF
 _MAX_DEPTH = 64
@@ -86,10 +79,10 @@ class _Walk:
         """Checks the meta pages, every bucket and the freelist. Raises DamagedPage."""
         for number in range(_META_PAGES):
             self._mark_seen(number)
-            header = _HEADER.unpack(_read_exactly(self._read_at, number * self._meta.page_size, _HEADER.size))
+            header = PAGE.unpack(_read_exactly(self._read_at, number * self._meta.page_size, PAGE.size))
             if header[:2] != (number, _META_PAGE):
                 raise DamagedPage(f"meta page {number} has an invalid header")
-        self._check_tree(self._meta.root, _IS_BUCKET, self._check_bucket)
+        self._check_tree(self._meta.root, IS_BUCKET, self._check_bucket)
         in_use = self._seen.count(1)
         if self._meta.freelist is not None:
             self._check_freelist(self._meta.freelist)
@@ -100,11 +93,11 @@ class _Walk:
         self._buckets.add(name)
         check = self._checks.get(name, _accept)
         try:
-            if not _BUCKET.size <= end - start <= self._meta.page_size:
+            if not BUCKET.size <= end - start <= self._meta.page_size:
                 raise DamagedPage("its header has an invalid size")
             value = content[start:end]
-            root = _BUCKET.unpack_from(value)[0]
-            inline = value[_BUCKET.size :]
+            root = BUCKET.unpack_from(value)[0]
+            inline = value[BUCKET.size :]
             if root and inline:
                 raise DamagedPage("it has both a root page and an inline page")
             if root:
@@ -116,9 +109,9 @@ class _Walk:
 
     def _check_inline_page(self, content: bytes, check: RecordCheck) -> int:
         """Checks the leaf page that is embedded in a small bucket, and returns its number of records."""
-        if len(content) < _HEADER.size or _HEADER.unpack_from(content)[1] != _LEAF_PAGE:
+        if len(content) < PAGE.size or PAGE.unpack_from(content)[1] != LEAF_PAGE:
             raise DamagedPage("its inline page has an invalid header")
-        count: int = _HEADER.unpack_from(content)[2]
+        count: int = PAGE.unpack_from(content)[2]
         try:
             if _check_leaf(content, count, 0, check, b"", None) != len(content):
                 raise Malformed("its size does not match its elements")
@@ -137,14 +130,14 @@ class _Walk:
         kind, count, content = self._read_page(number)
         try:
             # bbolt pads pages with zeros (tx.go write), so data after the last element means that some of it was lost.
-            if not count and (depth or kind != _LEAF_PAGE or any(_element_headers(content, 1))):
+            if not count and (depth or kind != LEAF_PAGE or any(_element_headers(content, 1))):
                 raise Malformed("its element count is zero")
-            if kind == _LEAF_PAGE:
+            if kind == LEAF_PAGE:
                 end = _check_leaf(content, count, flags, check, low, high)
                 if len(content) - end > self._meta.page_size or any(content[end : end + 1]):
                     raise Malformed("its size does not match its elements")
                 return count
-            if kind != _BRANCH_PAGE:
+            if kind != BRANCH_PAGE:
                 raise Malformed("it is neither a branch nor a leaf")
             if depth == _MAX_DEPTH:
                 raise Malformed("the tree is too deep")
@@ -161,7 +154,7 @@ class _Walk:
         size = self._meta.page_size
         position = number * size
         content = _read_exactly(self._read_at, position, size)
-        stored_number, kind, count, overflow = _HEADER.unpack_from(content)
+        stored_number, kind, count, overflow = PAGE.unpack_from(content)
         if stored_number != number or number + overflow >= len(self._seen):
             raise DamagedPage(f"page {number} has an invalid header")
         if not overflow:
@@ -184,7 +177,7 @@ class _Walk:
     def _check_freelist(self, number: int) -> None:
         """Raises DamagedPage unless the freelist at page `number` lists exactly the unused pages."""
         kind, count, content = self._read_page(number)
-        start = _HEADER.size
+        start = PAGE.size
         if count == _LONG_FREELIST:
             (count,) = _PAGE_NUMBER.unpack(content[start : start + _PAGE_NUMBER.size])
             start += _PAGE_NUMBER.size
@@ -206,10 +199,10 @@ def _check_leaf(
     The keys must be sorted, start at `low` unless that is empty, and end before `high`. Each record goes to `check`.
     """
     size = len(content)
-    header_start = _HEADER.size
+    header_start = PAGE.size
     previous_key = b""
     end = header_start + count * _ELEMENT_SIZE
-    for flags, offset, key_size, value_size in _LEAF.iter_unpack(_element_headers(content, count)):
+    for flags, offset, key_size, value_size in LEAF.iter_unpack(_element_headers(content, count)):
         start = end
         value_start = start + key_size
         end = value_start + value_size
@@ -234,11 +227,11 @@ def _children(
     `low` and `high` are these two keys for the branch itself. Raises Malformed.
     """
     size = len(content)
-    header_start = _HEADER.size
+    header_start = PAGE.size
     previous_key = b""
     previous_child = 0
     end = header_start + count * _ELEMENT_SIZE
-    for offset, key_size, child in _BRANCH.iter_unpack(_element_headers(content, count)):
+    for offset, key_size, child in BRANCH.iter_unpack(_element_headers(content, count)):
         start = end
         end = end + key_size
         if header_start + offset != start or end > size or key_size > MAX_KEY_SIZE:
@@ -256,10 +249,10 @@ def _children(
 
 def _element_headers(content: Content, count: int) -> bytes:
     """Returns the headers of a page's first `count` elements. Raises Malformed."""
-    end = _HEADER.size + count * _ELEMENT_SIZE
+    end = PAGE.size + count * _ELEMENT_SIZE
     if end > len(content):
         raise Malformed("its element count exceeds its size")
-    return content[_HEADER.size : end]
+    return content[PAGE.size : end]
 
 
 def _read_exactly(read_at: ReadAt, position: int, size: int) -> bytes:
