@@ -11,12 +11,11 @@ import typing as t
 
 from ..._core.service.preflight import PreflightFailed
 from ..._core.service.unit_check import new_conditions, new_requirements, verify_errors
-from ..host.programs import Runner
+from ..host.programs import NOT_RUN, Runner
 from ..host.scratch import NoSpace, scratch_directory
 from ..host.service import find_service
 
 _UNIT_STEP = "Correct etcd_cluster_unit_settings."
-_NOT_INSTALLED = 127
 _UNIT_BYTES = 1024 * 1024
 _UNSUPPORTED = re.compile(r"^(Unknown (operation|command verb)|Failed to initialize manager).*", re.MULTILINE)
 
@@ -54,9 +53,7 @@ def check_unit(run: Runner, service: str, unit: str, live: str, staged: t.Mappin
     `unit` and `live` are the texts of the new and the installed unit. `staged` maps paths to the files that will
     replace them.
     """
-    name = service if service.endswith(".service") else f"{service}.service"
-    if not re.fullmatch(r"[A-Za-z0-9:_.@\\-]+", name):
-        raise PreflightFailed(f"{service!r} is not a valid unit name", "Correct etcd_cluster_service.")
+    name = f"{service}.service"
     warnings = []
     try:
         _verify_unit_file(run, name, unit, live, staged)
@@ -107,7 +104,7 @@ def _check_requirements(run: Runner, name: str, unit: str, live: str) -> None:
 def _analyze(run: Runner, *arguments: str) -> tuple[int, str]:
     """Runs systemd-analyze, and returns its exit code and its stderr followed by its stdout. Raises _Unavailable."""
     code, output, errors = run(["systemd-analyze", *arguments])
-    if code == _NOT_INSTALLED:
+    if code == NOT_RUN:
         raise _Unavailable("systemd-analyze is not installed")
     if code and _UNSUPPORTED.search(errors):
         raise _Unavailable(f"systemd-analyze: {_one_line(errors)}")
