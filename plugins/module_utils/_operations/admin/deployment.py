@@ -20,7 +20,7 @@ from ..._core.state.model import REJECTIONS, Cluster
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
-from ..cluster.waiting import UNKNOWN_CLUSTER, Clock, Waiter
+from ..cluster.waiting import UNKNOWN_CLUSTER, Waiter
 
 # Receives None if no cluster responds.
 Planner = t.Callable[[t.Optional[Cluster]], Verdict]
@@ -38,12 +38,12 @@ class Decision:
     rejection: EtcdError | None = None
 
 
-def decide_deployment(pool: EndpointPool, planner: Planner, wait_timeout: float, clock: Clock = time) -> Decision:
+def decide_deployment(pool: EndpointPool, planner: Planner, wait_timeout: float) -> Decision:
     """Observes the cluster, and returns the deployment that `planner` derives from it.
 
     Waits up to `wait_timeout` seconds for a transient refusal to clear. Raises Refused, EtcdError, InvalidEndpoint.
     """
-    waiter = Waiter(clock, wait_timeout, wait_timeout)
+    waiter = Waiter(time, wait_timeout, wait_timeout)
     while True:
         try:
             cluster, error = _try_observe(pool)

@@ -17,19 +17,16 @@ if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
     from ..._core.refusals.refusal import Refusal
     from ..cluster.endpoint_pool import EndpointPool
-    from ..cluster.waiting import Clock
 
 
-def ensure_role(
-    pool: EndpointPool, goal: RoleGoal, wait_timeout: float, check_mode: bool, clock: Clock = time
-) -> Outcome[Role, AccessPlan]:
+def ensure_role(pool: EndpointPool, goal: RoleGoal, wait_timeout: float, check_mode: bool) -> Outcome[Role, AccessPlan]:
     """Creates, changes or deletes an etcd role to match `goal`. Raises Refused, EtcdError, ApplyFailed."""
-    return _RoleChange(pool, goal, wait_timeout, clock).run(check_mode)
+    return _RoleChange(pool, goal, wait_timeout).run(check_mode)
 
 
 class _RoleChange(AuthChange[Role, AccessPlan]):
-    def __init__(self, pool: EndpointPool, goal: RoleGoal, wait_timeout: float, clock: Clock) -> None:
-        super().__init__(pool, f"change the role {goal.name}", wait_timeout, clock)
+    def __init__(self, pool: EndpointPool, goal: RoleGoal, wait_timeout: float) -> None:
+        super().__init__(pool, f"change the role {goal.name}", wait_timeout, time)
         self._goal = goal
 
     def _read_state(self, endpoint: Endpoint) -> Role:

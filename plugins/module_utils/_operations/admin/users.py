@@ -21,19 +21,16 @@ if t.TYPE_CHECKING:
     from ..._client.endpoint import Connection, Endpoint
     from ..._core.refusals.refusal import Refusal
     from ..cluster.endpoint_pool import EndpointPool
-    from ..cluster.waiting import Clock
 
 
-def ensure_user(
-    pool: EndpointPool, goal: UserGoal, wait_timeout: float, check_mode: bool, clock: Clock = time
-) -> Outcome[User, AccessPlan]:
+def ensure_user(pool: EndpointPool, goal: UserGoal, wait_timeout: float, check_mode: bool) -> Outcome[User, AccessPlan]:
     """Creates, changes or deletes an etcd user to match `goal`. Raises Refused, EtcdError, ApplyFailed."""
-    return _UserChange(pool, goal, wait_timeout, clock).run(check_mode)
+    return _UserChange(pool, goal, wait_timeout).run(check_mode)
 
 
 class _UserChange(AuthChange[User, AccessPlan]):
-    def __init__(self, pool: EndpointPool, goal: UserGoal, wait_timeout: float, clock: Clock) -> None:
-        super().__init__(pool, f"change the user {goal.name}", wait_timeout, clock)
+    def __init__(self, pool: EndpointPool, goal: UserGoal, wait_timeout: float) -> None:
+        super().__init__(pool, f"change the user {goal.name}", wait_timeout, time)
         self._goal = goal
         self._has_sent_password = False
 
