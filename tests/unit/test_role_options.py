@@ -294,18 +294,9 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ("", "Set etcd_cluster_ca_dir to a persistent directory on localhost"),
         ("/", NO_DIRECTORY),
     ],
-    "etcd_cluster_ca_passphrase": [
-        ("secret", "etcd_cluster_ca_passphrase is shorter than 8 characters"),
-        ("passphrase", "etcd_cluster_ca_passphrase occurs in a word that the role reads"),
-    ],
-    "etcd_cluster_previous_root_password": [("http", "etcd_cluster_previous_root_password occurs in")],
-    "etcd_cluster_root_password": [
-        ("http", "etcd_cluster_root_password occurs in etcd_cluster_peer_urls and etcd_cluster_client_urls"),
-        (
-            {"etcd_cluster_root_password": "nw7", "etcd_cluster_member_name": "nw7x"},
-            "occurs in etcd_cluster_member_nam",
-        ),
-    ],
+    "etcd_cluster_ca_passphrase": [("secret", "etcd_cluster_ca_passphrase is shorter than 8 characters")],
+    "etcd_cluster_previous_root_password": [(123456, "etcd_cluster_previous_root_password is not text")],
+    "etcd_cluster_root_password": [(123456, "etcd_cluster_root_password is not text")],
     "etcd_cluster_ca_days": [
         (0, f"etcd_cluster_ca_days is 0. {NO_DAYS}"),
         (-1, NO_DAYS),

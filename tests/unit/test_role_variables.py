@@ -54,7 +54,7 @@ def test_the_specification_agrees_with_the_record(name):
     assert ("elements" in option) == (option["type"] == "list")
     # With no_log, ansible-core 2.18 rejects a !vault value.
     assert "no_log" not in option
-    assert bool(variable.secret) == ("password" in name or "passphrase" in name)
+    assert variable.secret == ("password" in name or "passphrase" in name)
 
 
 @pytest.mark.parametrize("name", sorted(set(VARIABLES) - set(DEFAULTS)))
@@ -81,7 +81,6 @@ def test_a_default_is_the_specified_one_and_has_its_type(name):
 def test_a_record_refers_to_declared_variables(name):
     variable, order = VARIABLES[name], [one.name for one in VARIABLES.values()]
     assert set(variable.derived_from) <= set(order[: order.index(variable.name)])
-    assert set(variable.secret.variables if variable.secret else ()) <= set(order)
     assert variable.check or not variable.needs_item
 
 

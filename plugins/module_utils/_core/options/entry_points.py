@@ -129,7 +129,7 @@ def problems(
     messages += [
         *role_controller.problems(checked, controller),
         *validation.typed_problems({**checked, validation.ALL_SETTINGS: all_settings}, errors, scope.release),
-        *validation.secret_problems(secrets, checked),
+        *validation.secret_problems(secrets),
     ]
     if secrets.get(_ROOT_PASSWORD):
         messages += [*clients.login_problems(checked), *_new_password_problems(secrets, checked)]

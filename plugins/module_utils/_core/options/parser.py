@@ -17,7 +17,7 @@ from .variables import PREFIX, VARIABLES, Kind
 TYPES: t.Mapping[str, types.Converter] = {
     name: variable.convert for name, variable in VARIABLES.items() if not variable.secret
 }
-SECRETS = {name: variable.secret for name, variable in VARIABLES.items() if variable.secret}
+SECRETS = {name: variable for name, variable in VARIABLES.items() if variable.secret}
 
 
 class EvaluationError(Exception):

@@ -8,7 +8,6 @@ from __future__ import annotations
 import typing as t
 
 from ..config import settings
-from ..output.masking import is_masked
 from . import parser, unit_settings
 from .converters import QUOTE_IT
 from .relations import RELATIONS
@@ -18,25 +17,14 @@ from .variables import PREFIX, VARIABLES
 ALL_SETTINGS = "etcd_cluster__all_settings"
 
 
-def secret_problems(secrets: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]) -> tuple[str, ...]:
-    """Returns a message for each secret that is not text, or that Ansible would mask in results that the role reads."""
+def secret_problems(secrets: t.Mapping[str, t.Any]) -> tuple[str, ...]:
+    """Returns a message for each secret that is not text."""
     messages: list[str] = []
     for name, secret in parser.SECRETS.items():
         value = secrets.get(name)
         is_number = isinstance(value, (int, float)) and value not in (False, True)
         if not (value is None or isinstance(value, str) or (is_number and secret.may_be_number)):
             messages.append(f"{name} is not text, so Ansible may have changed it: YAML reads 0123 as 83. {QUOTE_IT}")
-            continue
-        secret_text = str(value or "")
-        variables = [PREFIX + variable for variable in secret.variables]
-        places = [variable for variable in variables if is_masked(options.get(variable), secret_text)]
-        if is_masked(secret.words, secret_text):
-            places.append("a word that the role reads")
-        if places:
-            messages.append(
-                f"{name} occurs in {' and '.join(places)}. Ansible replaces it with asterisks in task results, so "
-                "members would start with corrupted values. Choose a different secret."
-            )
     return tuple(messages)
 
 

@@ -57,18 +57,6 @@ class Kind(enum.Enum):
     CERTIFICATE = enum.auto()
 
 
-class Secret(t.NamedTuple):
-    """The restrictions on the value of a secret role variable, such as a password.
-
-    The value must not occur in the other role `variables` or in the `words`, because the role reads those from task
-    results, where Ansible masks the secret.
-    """
-
-    variables: tuple[str, ...]
-    words: tuple[str, ...]
-    may_be_number: bool = False
-
-
 class Variable(t.NamedTuple):
     """The declaration of a role variable. All variable names in it lack the prefix `etcd_cluster_`."""
 
@@ -84,8 +72,10 @@ class Variable(t.NamedTuple):
     needs_item: bool = False
     # The variables from which the default is derived. If one of them is invalid, only that one is reported.
     derived_from: tuple[str, ...] = ()
-    # Set for a secret, which is not parsed, so that no task result contains it.
-    secret: Secret | None = None
+    # Whether the value is a secret, which is not parsed, so that no task result contains it.
+    secret: bool = False
+    # Whether the secret may be a number instead of text.
+    may_be_number: bool = False
     # Whether the variable concerns only one run or one controller, so that the hosts do not record that it was set.
     per_run: bool = False
 
@@ -97,8 +87,6 @@ def _url_list(name: str, check: checks.Check, use: Use, flag: str, *sources: str
     )
 
 
-_READ_FROM_RESULTS = ("member_name", "peer_urls", "client_urls", "upgrade_to")
-_PEM_LINES = ("-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE REQUEST-----", "-----BEGIN EC PRIVATE KEY-----")
 # In the order of evaluation: a variable comes after those from which its default is derived.
 _DECLARED = (
     Variable("tls", boolean, use=Use.QUERY),
@@ -219,10 +207,10 @@ _DECLARED = (
     Variable("before_reboot_tasks", optional_text, use=Use.REBOOT, kind=Kind.TASKS, per_run=True),
     Variable("after_reboot_tasks", optional_text, use=Use.REBOOT, kind=Kind.TASKS, per_run=True),
     Variable("clients", clients.convert, use=Use.CLIENTS),
-    Variable("root_password", text, secret=Secret(_READ_FROM_RESULTS, ("existing",))),
-    Variable("previous_root_password", text, secret=Secret(_READ_FROM_RESULTS, ("existing",)), per_run=True),
+    Variable("root_password", text, secret=True),
+    Variable("previous_root_password", text, secret=True, per_run=True),
     # Existing CA keys may be encrypted with a number.
-    Variable("ca_passphrase", text, secret=Secret((), ("passphrase", *_PEM_LINES), may_be_number=True), per_run=True),
+    Variable("ca_passphrase", text, secret=True, may_be_number=True, per_run=True),
 )
 VARIABLES: t.Mapping[str, Variable] = {PREFIX + variable.name: variable for variable in _DECLARED}
 

@@ -220,26 +220,12 @@ def test_settings_are_checked_against_the_etcd_version():
         ({}, ""),
         ({"etcd_cluster_root_password": "", "etcd_cluster_ca_passphrase": None}, ""),
         ({"etcd_cluster_root_password": "n2"}, ""),
-        ({"etcd_cluster_root_password": "n1"}, "etcd_cluster_root_password occurs in etcd_cluster_member_name."),
-        ({"etcd_cluster_root_password": "238"}, "occurs in etcd_cluster_peer_urls."),
         *(({"etcd_cluster_root_password": value}, "Quote it") for value in (123456, 0, 1.1, False, ["a"])),
         ({"etcd_cluster_ca_passphrase": 12345678}, ""),
-        ({"etcd_cluster_root_password": "://"}, "occurs in etcd_cluster_peer_urls and etcd_cluster_client_urls."),
-        ({"etcd_cluster_root_password": "3.7.3"}, "occurs in etcd_cluster_upgrade_to."),
-        ({"etcd_cluster_root_password": "exist"}, "occurs in a word that the role reads."),
-        ({"etcd_cluster_ca_passphrase": "https://"}, ""),
-        ({"etcd_cluster_ca_passphrase": "CERTIFICATE"}, "etcd_cluster_ca_passphrase occurs in a word that the role"),
     ],
 )
-def test_secret_must_not_occur_in_results_that_the_role_reads(secrets, expected):
-    options = {
-        "etcd_cluster_member_name": "n1",
-        "etcd_cluster_peer_urls": ["https://10.0.0.1:2380"],
-        "etcd_cluster_client_urls": ["https://10.0.0.1:2379"],
-        "etcd_cluster_upgrade_to": "3.7.3",
-        "etcd_cluster_settings": {"log-level": "n2"},
-    }
-    found = secret_problems(secrets, options)
+def test_secret_must_be_text(secrets, expected):
+    found = secret_problems(secrets)
     assert len(found) == (1 if expected else 0), found
     assert all(expected in problem for problem in found)
 
