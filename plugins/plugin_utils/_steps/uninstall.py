@@ -8,6 +8,7 @@ from __future__ import annotations
 from ...module_utils._core.discovery.units import ROLE_HEADER
 from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.role.data import disposal, uninstall
+from ...module_utils._core.role.existing.neighbors import PACKAGED_BINARY, must_keep
 from ...module_utils._core.role.identity.host_history import final_record
 from ...module_utils._core.role.install import jobs
 from ...module_utils._core.role.install.installation import family_of, with_packages
@@ -19,8 +20,6 @@ from .._scope import EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Result, Step
 from . import change, discard, identity, members, protections, reports
 from .jobs import removal_call
-
-_PACKAGED_BINARY = "/usr/bin/etcd"
 
 
 @reads(QUERY_HOST)
@@ -122,13 +121,13 @@ def _remove_binaries(step: Step) -> tuple[list[str], list[str]]:
     family = family_of(options["system"])
     # The hold is also released after a switch from packages to archives. The command fails if there is no hold.
     unhold = with_packages(family.tool.unhold or family.release, options["packages"]) if options["packages"] else []
-    if unhold and options["hold_packages"] and not uninstall.is_shared(run, _PACKAGED_BINARY):
+    if unhold and options["hold_packages"] and not must_keep(run, PACKAGED_BINARY):
         step.command(*unhold, changes=False, required=False)
     # etcd_cluster_version may have been set for a member that still runs a package's binary.
     is_packaged = step.query(*family.tool.owner, binary, required=False)["rc"] == 0
     if options["install_from"] == "archive" and not is_packaged:
         step.remove(*uninstall.binaries_to_delete(run))
-        return [], [_PACKAGED_BINARY]
+        return [], [PACKAGED_BINARY]
     if not is_packaged and run.observed["version"]:
         return [], [binary]
     packages = _remove_packages(step)

@@ -40,11 +40,11 @@ def is_reset_requested(run: Run) -> bool:
     return bool(is_accepted and run.root_password and identify_group(run).current)
 
 
-def reset_command(run: Run, playbook: str = "deploy") -> str:
+def reset_command(run: Run) -> str:
     """Returns the playbook command that resets the root password, for use in advice."""
     # An extra variable replaces the inventory's etcd_cluster_accept, so the command repeats its codes.
     accept = unique([*run.options.get("accept", ()), codes.ROOT_PASSWORD_LOST])
-    return wording(terms.playbook(playbook, accept=",".join(accept)), PLAYBOOK)
+    return wording(terms.playbook("deploy", accept=",".join(accept)), PLAYBOOK)
 
 
 def check_reset(run: Run) -> t.Iterator[Refusal]:
@@ -105,9 +105,9 @@ def login_step(run: Run) -> str:
 
 
 def with_login_step(run: Run, result: t.Mapping[str, t.Any]) -> Data:
-    """Returns a copy of a module's result, in which a password error has the advice that fits this cluster.
+    """Returns a copy of a function's result, in which a password error has the advice that fits this cluster.
 
-    The module does not know whether the cluster's CA allows a password reset. A restore keeps the module's advice,
+    The function does not know whether the cluster's CA allows a password reset. A restore keeps the original advice,
     because advice on changing the password could mislead there.
     """
     error = result.get("error")

@@ -139,17 +139,12 @@ def takes_backup(run: Run) -> bool:
     return bool(run.options["backup_before_change"] and is_due)
 
 
-def is_shared(run: Run, binary: str) -> bool:
-    """Returns whether another etcd on the host may use the binary, or would stop if its package were removed."""
-    return must_keep(run, binary)
-
-
 def owns_binaries(run: Run) -> bool:
     """Returns whether `uninstall` may remove the binaries: the role installed them, and no other etcd needs them."""
     options = run.options
     binary = run.desired["binary"]
     is_provided = options["install_from"] != "present" and options["unit_binary"] in ("", binary)
-    return is_installed(run) and is_provided and not is_shared(run, binary)
+    return is_installed(run) and is_provided and not must_keep(run, binary)
 
 
 def binaries_to_delete(run: Run) -> list[str]:

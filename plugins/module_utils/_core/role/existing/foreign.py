@@ -12,7 +12,7 @@ from .selection import image_dir
 
 
 def host_credentials(options: Options) -> dict[str, str]:
-    """Returns the TLS connection options for modules, from those etcd_cluster_host_* variables that are set."""
+    """Returns the TLS connection options, from those etcd_cluster_host_* variables that are set."""
     files = {
         "ca_cert": options["host_ca_cert"],
         "client_cert": options["host_client_cert"],

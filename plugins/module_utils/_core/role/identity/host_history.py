@@ -20,7 +20,7 @@ from ..existing.adoption import saved_variables
 from ..run.state import Run
 from ..tls.signing import keeps_installed_cas
 
-# Only the host knows the cluster ID of the data that the run has created. The module that writes the record adds it.
+# Only the host knows the cluster ID of the data that the run has created. The function that writes the record adds it.
 NEW_CLUSTER_ID = "new"
 NO_RECORD = HistoryRecord(name="", cluster_id="", replaced_ids=[], trusted_cas=[], incoming_cas=[], retired_cas=[])
 

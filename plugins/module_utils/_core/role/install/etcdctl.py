@@ -5,14 +5,13 @@
 
 from __future__ import annotations
 
-import hashlib
 from shlex import quote
 
 from ...discovery.units import ROLE_HEADER
 from ...records.desired import FileData
 from ..clients.endpoints import inventory_endpoints, voter_endpoints
 from ..run.group import installed_credentials
-from ..run.state import Run
+from ..run.state import Run, text_checksum
 
 _FLAGS = {"ca_cert": "cacert", "client_cert": "cert", "client_key": "key"}
 _SCRIPT = """\
@@ -95,7 +94,7 @@ def due_script(run: Run) -> FileData | None:
     if not path or not (operation.deploys or updates):
         return None
     text = script_text(run)
-    is_current = run.observed["files"][path] == hashlib.sha256(text.encode()).hexdigest()
+    is_current = run.observed["files"][path] == text_checksum(text)
     if is_current:
         return None
     return {"path": path, "content": text, "mode": "0755"}

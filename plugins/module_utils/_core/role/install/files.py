@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 import typing as t
 
@@ -17,7 +16,7 @@ from ...tls.trust import TRUST_MARK
 from ..protection.marker import marker_path
 from ..run.desired import LEAF_FILES
 from ..run.pending import changed_parts, stages_certificates
-from ..run.state import PREFIX, Run
+from ..run.state import PREFIX, Run, text_checksum
 from ..tls.certificates import CA_BY_KIND, planned_certificates
 from .etcdctl import script_path
 from .jobs import job_files
@@ -137,7 +136,7 @@ def file_changes(run: Run) -> t.Iterator[str]:
             yield f"+ create {directory['path']}"
     if run.observed["version"]:
         for file in _configuration_files(run):
-            is_current = checksums[file["path"]] == hashlib.sha256(file["content"].encode()).hexdigest()
+            is_current = checksums[file["path"]] == text_checksum(file["content"])
             if is_current:
                 yield from _access_change(run, file, "0644")
             else:
@@ -264,7 +263,7 @@ def preflight_options(run: Run) -> PreflightOptions:
 
 
 def staged_keys(run: Run) -> dict[str, str]:
-    """Returns the new private keys by path. They are kept apart from the other files so that Ansible hides them."""
+    """Returns the new private keys by path. They are kept apart from the other files so that no diff shows them."""
     if not (stages_certificates(run) and planned_certificates(run)["renews"]):
         return {}
     keys = run.given_keys or run.issued["private_keys"]

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The files that a run flushes to disk when it releases a host's lease.
 
-The collection's modules flush their own writes. That leaves those of other programs, and those of a run that was killed
+The host functions flush their own writes. That leaves those of other programs, and those of a run that was killed
 before its flush. Such a run has not released its lease, so the next one takes it even if nothing else is left to do.
 """
 

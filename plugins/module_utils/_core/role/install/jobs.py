@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 
 from ...discovery.units import ROLE_HEADER
@@ -16,7 +15,7 @@ from ...records.options import Options
 from ...records.requests import InspectedJobs, Removal
 from ...service.jobs import ARCHIVE, BACKUP, KINDS, MAINTAIN, METRICS, STATE_DIR, TIMER_STAMP
 from ..run.operations import Operation
-from ..run.state import Run
+from ..run.state import Run, text_checksum
 from .job_configs import CONFIGS
 
 # The changes that a job may need.
@@ -117,7 +116,11 @@ def public_files(run: Run, job: JobData) -> list[FileData]:
 
 def config_text(run: Run, job: JobData) -> str:
     """Returns the text of a job's configuration file, which is written last and has a checksum of its other files."""
-    shared = {"job": job["name"], "directory": job["directory"], "files": _checksum(json.dumps(public_files(run, job)))}
+    shared = {
+        "job": job["name"],
+        "directory": job["directory"],
+        "files": text_checksum(json.dumps(public_files(run, job))),
+    }
     text = json.dumps({**CONFIGS[job["name"]](run), **shared}, indent=4, sort_keys=True)
     return f"{ROLE_HEADER}, which overwrites changes.\n{text}\n"
 
@@ -128,10 +131,6 @@ def password_in(text: str) -> str | None:
         return str(json.loads(text[text.index("{") :])["connection"].get("password", ""))
     except (ValueError, KeyError, AttributeError):
         return None
-
-
-def _checksum(text: str) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()
 
 
 def jobs_in_scope(run: Run) -> list[JobData]:
@@ -173,7 +172,7 @@ def has_current_files(run: Run, job: JobData) -> bool:
     """Returns whether a job's unit, timer and configuration file on the host have the desired contents."""
     texts = {file["path"]: file["content"] for file in public_files(run, job) if "content" in file}
     texts[job["config_file"]] = config_text(run, job)
-    return all(run.observed["files"][path] == _checksum(text) for path, text in texts.items())
+    return all(run.observed["files"][path] == text_checksum(text) for path, text in texts.items())
 
 
 def due_change(run: Run, job: JobData) -> str:

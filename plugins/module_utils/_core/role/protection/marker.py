@@ -5,12 +5,10 @@
 
 from __future__ import annotations
 
-import hashlib
-
 from ...discovery.launch import normal_path
 from ...records.desired import FileData
 from ...service.jobs import STATE_DIR
-from ..run.state import Run
+from ..run.state import Run, text_checksum
 
 ON = "on"
 OFF = "off"
@@ -20,7 +18,7 @@ ABSENT = ""
 def marker_path(run: Run) -> str:
     """Returns the path of the file in which the host records whether backups are encrypted."""
     # The name depends on the data directory: a restore changes the cluster ID, and a static pod has no unit.
-    digest = _checksum(normal_path(run.options["data_dir"]))
+    digest = text_checksum(normal_path(run.options["data_dir"]))
     return f"{STATE_DIR}/encryption-{digest[:12]}"
 
 
@@ -34,10 +32,6 @@ def recorded_state(run: Run) -> str:
     checksum = run.observed["files"].get(marker_path(run))
     if checksum is None:
         return ABSENT
-    if checksum == _checksum(marker_file(run, OFF)["content"]):
+    if checksum == text_checksum(marker_file(run, OFF)["content"]):
         return OFF
     return ON
-
-
-def _checksum(text: str) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import typing as t
 from collections import ChainMap
 from functools import cached_property
@@ -435,6 +436,11 @@ def is_foreign(options: Options | None) -> bool:
 
 def find_named(records: t.Iterable[_Named], name: str) -> _Named | None:
     return next((record for record in records if record["name"] == name), None)
+
+
+def text_checksum(text: str) -> str:
+    """Returns the SHA-256 that an inspection reports for a file with this text."""
+    return hashlib.sha256(text.encode()).hexdigest()
 
 
 def label(member: MemberIdentity) -> str:

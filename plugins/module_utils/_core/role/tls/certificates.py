@@ -1,11 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A host's certificates: the names that they need, and the options of the modules that verify them."""
+"""A host's certificates: the names that they need, and the arguments of the functions that verify them."""
 
 from __future__ import annotations
 
-import hashlib
 import typing as t
 from urllib.parse import urlsplit
 
@@ -19,7 +18,7 @@ from ...records.hosts import HostData
 from ...tls.ca_state import CAS, SETTLED
 from ...tls.key_types import ECDSA, required_key_type
 from ..clients.clients import certificates_to_issue
-from ..run.state import Run, find_named, unique
+from ..run.state import Run, find_named, text_checksum, unique
 from .host_certificates import key_pair
 from .signing import keeps_installed_cas, lacks_keys
 
@@ -177,13 +176,13 @@ def required_certificates(run: Run) -> list[t.Any]:
             required["renew_before_days"] = 0
             required["ca"] = ""
         required["given"] = certificate
-        required["given_key"] = hashlib.sha256(key.encode()).hexdigest()
+        required["given_key"] = text_checksum(key)
         requirements.append(required)
     return requirements
 
 
 def _file_options(run: Run, kind: str, *, with_ca: bool, staged: bool = False) -> Data:
-    """Returns the paths of a certificate, its key and optionally its CA bundle on the host, as module options.
+    """Returns the paths of a certificate, its key and optionally its CA bundle on the host.
 
     With `staged`, a file that is about to be replaced has the path of its staged replacement.
     """
@@ -196,7 +195,7 @@ def _file_options(run: Run, kind: str, *, with_ca: bool, staged: bool = False) -
 
 
 def _usage_requirements(run: Run, kind: str) -> Data:
-    """Returns the names or key usages that a `server`, `peer` or `client` certificate must have, as module options."""
+    """Returns the names or key usages that a `server`, `peer` or `client` certificate must have."""
     if kind == "client":
         return {"usages": ["clientAuth"], "anonymous": bool(run.root_password)}
     if kind == "peer":
@@ -232,7 +231,7 @@ def _connected_peer_urls(run: Run) -> list[str]:
 
 
 def host_file_checks(run: Run) -> Data:
-    """Returns the module options for verifying the certificates on a host before its member starts with them."""
+    """Returns the arguments for verifying the certificates on a host before its member starts with them."""
     options = run.options
     files = run.desired["tls_files"]
     server = {**files["client"], "certificate": options["server_cert"], "key": options["server_key"]}
