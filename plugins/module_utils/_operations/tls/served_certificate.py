@@ -21,7 +21,6 @@ from ..._core.tls.renewal import normalize_name
 from ..._formats.pki.pem import PemError
 from ..._formats.pki.tls_files import CERTIFICATE, required_blocks
 from ..._formats.pki.x509 import Certificate, read_der
-from ..cluster.waiting import Clock
 from ..host.file_facts import read_bytes, to_issued
 from ..host.local_address import is_local
 
@@ -44,22 +43,18 @@ class CertificateCheck:
     listen_urls: tuple[str, ...] = ()
 
 
-def verify_certificates(
-    checks: t.Iterable[CertificateCheck], request_timeout: float, wait_timeout: float, clock: Clock = time
-) -> tuple[HandshakeResult, ...]:
-    """Verifies that each certificate is served or accepted at its URLs, and returns the handshake results.
+def verify_certificates(checks: t.Iterable[CertificateCheck], request_timeout: float, wait_timeout: float) -> None:
+    """Verifies that each certificate is served or accepted at its URLs.
 
     A handshake can fail while a certificate and key are being replaced, so failures are retried for `wait_timeout`
     seconds in total. Raises InvalidEndpoint, or EtcdError for the first URL that does not serve or accept the
     certificate.
     """
-    deadline = clock.monotonic() + wait_timeout
-    results = []
+    deadline = time.monotonic() + wait_timeout
     for check in checks:
         certificate = _read_leaf(check.certificate)
         for url in dict.fromkeys((*check.served_at, *check.accepted_by)):
-            results.append(_wait_until_verified(check, url, certificate, request_timeout, deadline, clock))
-    return tuple(results)
+            _wait_until_verified(check, url, certificate, request_timeout, deadline)
 
 
 def _read_leaf(path: str) -> Certificate:
@@ -74,21 +69,21 @@ def _read_leaf(path: str) -> Certificate:
 
 
 def _wait_until_verified(
-    check: CertificateCheck, url: str, certificate: Certificate, request_timeout: float, deadline: float, clock: Clock
-) -> HandshakeResult:
+    check: CertificateCheck, url: str, certificate: Certificate, request_timeout: float, deadline: float
+) -> None:
     """Repeats a handshake until the URL accepts the certificate, and serves it if `check` requires that.
 
-    Returns the successful handshake. Raises EtcdError at the deadline.
+    Raises EtcdError at the deadline.
     """
     fingerprint = certificate.fingerprint if url in check.served_at else ""
     while True:
         served = _handshake(check, url, certificate, request_timeout)
         problem = _handshake_problem(served, check.certificate, fingerprint)
         if not problem:
-            return served
-        if clock.monotonic() >= deadline:
+            return
+        if time.monotonic() >= deadline:
             raise EtcdError(errors.TLS_ERROR, problem, url, next_step=_NEXT_STEP)
-        clock.sleep(_POLL_SECONDS)
+        time.sleep(_POLL_SECONDS)
 
 
 def _handshake(check: CertificateCheck, url: str, certificate: Certificate, timeout: float) -> HandshakeResult:
