@@ -11,12 +11,13 @@ from pathlib import Path
 from unittest import mock
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.cluster_plan import plan_deployment
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.host_info import describe_host
 
 from etcd_testbed import Cluster, Member
 from tests.integration.modules.driver import Run, call_function, run_main, untouched
-from tests.support.next_steps import options_in
+from tests.support.next_steps import arguments_in
 from tests.support.timing import NEVER, on_first_wait
 
 
@@ -66,13 +67,14 @@ def gate(cluster: Cluster, state: str, member: Member | None = None, **options) 
 
 
 @pytest.mark.etcd(size=3, dead=1)
-def test_a_dead_member_without_a_host_is_removed_as_advised(etcd_cluster):
+def test_a_dead_member_without_a_host_is_removed_only_with_consent(etcd_cluster):
     (dead,) = (member for member in etcd_cluster.members if not member.is_running)
     new = etcd_cluster.spare()
     hosts = [found(member) for member in etcd_cluster.members if member is not dead]
-    refused = plan(etcd_cluster, *hosts)
+    refused = plan(etcd_cluster, *hosts, context=PLAYBOOK)
     assert refused.refusal == "would_lose_quorum"
-    run = plan(etcd_cluster, *hosts, **options_in(refused["refusal"]["next_step"]))
+    assert arguments_in(refused["refusal"]["next_step"], "remove") == ["-e", f"etcd_cluster_member={dead.name}"]
+    run = plan(etcd_cluster, *hosts, remove_unlisted=True)
     assert moves(run)[:2] == [f"remove {dead.name}", f"add_learner {new.name}"]
 
 
@@ -158,11 +160,12 @@ def test_a_member_without_its_disk_is_not_rebuilt_in_silence(etcd_cluster, tmp_p
             etcd_cluster,
             *(configured(member, tmp_path) for member in etcd_cluster.members),
             cluster_name="etcd",
+            context=PLAYBOOK,
             **options,
         )
     assert run.refusal == "data_lost"
     assert f"{dead.name} was a member before ({tmp_path}/{dead.name}.env exists)" in run.message
-    assert f"rebuild: {dead.name}" in run.message
+    assert f"quorum.etcd.replace -e etcd_cluster_member={dead.name}" in run.message
 
 
 @pytest.mark.etcd(size=3, dead=1)
@@ -199,13 +202,14 @@ def test_a_new_cluster_begins_without_the_disks_of_the_old_one_only_if_that_is_n
         etcd_cluster,
         *(configured(member, tmp_path) for member in etcd_cluster.members),
         cluster_name="etcd",
+        context=PLAYBOOK,
         **options,
     )
     if may_begin:
         assert moves(run) == [f"bootstrap {member.name}" for member in etcd_cluster.members]
     else:
         assert run.refusal == "data_lost"
-        assert "forget: etcd" in run.message
+        assert "-e etcd_cluster_forget=etcd" in run.message
 
 
 @pytest.mark.etcd(size=3)

@@ -21,7 +21,7 @@ NOTHING = "nothing"
 START = "start"
 RECOVER = "recover"
 
-_START_EACH = Advice("systemctl start", "quorum.etcd.status prints the commands, and then that for the other members")
+_START_EACH = "quorum.etcd.status prints the commands, and then that for the other members"
 
 
 class Consent(t.NamedTuple):
@@ -227,7 +227,7 @@ def _recovery_settings(host: SurvivingData) -> Advice:
     """Returns the settings that the user must pass to recover from this host."""
     settings = terms.setting("survivor", host.name)
     if host.has_database_only:
-        return settings + Advice(", ", " ") + terms.setting("database_only", "true")
+        return settings + " " + terms.setting("database_only", "true")
     return settings
 
 

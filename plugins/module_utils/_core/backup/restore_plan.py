@@ -18,16 +18,14 @@ from ..deploy.host_checks import check_dirs_unchanged, check_unique_identities, 
 from ..deploy.move import RESTORE, START, Move
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, Text, advise
+from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from ..state.hosts import DATA, STAGED, Host, Overrides
 from ..state.model import Cluster, hex_id
 from ..state.quorum import Quorum, quorum_of
 from .restore_checks import check_snapshot_version
 
-_ONLY_KEYS = Advice(
-    "", "To bring back only deleted keys, run quorum.etcd.restore_keys instead, which lists the deletions. "
-)
+_ONLY_KEYS = "To bring back only deleted keys, run quorum.etcd.restore_keys instead, which lists the deletions. "
 
 
 class Source(t.NamedTuple):
@@ -86,9 +84,8 @@ def _data_lost_after_restore(without_data: t.Sequence[Host], source: Source) -> 
         f"{host_names(without_data)} {verb} none of its data",
         advise(
             "To keep the writes since the restore, rebuild the member ({}). To restore the snapshot again on all "
-            "hosts, set {} to a new value.",
+            "hosts, set etcd_cluster_restore_again to a new value.",
             terms.rebuild(without_data[0].name),
-            Advice("restore_token", "etcd_cluster_restore_again"),
         ),
     )
 
@@ -169,7 +166,7 @@ def _describe_cluster(cluster: Cluster, quorum: Quorum) -> str:
 
 
 def _confirmation_required(
-    situation: str, alternative: Text, overrides: Overrides, before: Quorum | None = None
+    situation: str, alternative: str, overrides: Overrides, before: Quorum | None = None
 ) -> Refusal:
     """Returns the refusal that asks to confirm replacing data. `alternative` is what to try first, or empty."""
     mismatch = f", not {overrides.forget}" if overrides.forget else ""

@@ -16,7 +16,7 @@ from dataclasses import replace
 from ..identity.clusters import Evidence, identify_clusters
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise
+from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from ..state.data_directory import DataDirectory
 from ..state.model import Cluster, Member, hex_id
@@ -199,9 +199,7 @@ def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData], has_log: b
     else:
         step = advise("Restore a snapshot ({}).", terms.RESTORE)
         if has_log:
-            step += Advice(
-                "", " A WAL is readable: to keep the writes since the snapshot, add -e etcd_cluster_restore_until=end."
-            )
+            step += " A WAL is readable: to keep the writes since the snapshot, add -e etcd_cluster_restore_until=end."
     return Refusal(codes.NO_SURVIVOR, f"{subject} reachable host in the group with readable member data", step)
 
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise
+from ..refusals.advice import advise
 from ..refusals.refusal import Refusal, run_checks
 
 ROOT = "root"
@@ -86,10 +86,7 @@ def plan_password_reset(state: Authentication, cluster_id: str, expected_id: str
         return Refusal(
             codes.CLUSTER_ID_MISMATCH,
             f"cannot reset the root password: cluster {cluster_id} responds, but the data is of cluster {expected_id}",
-            advise(
-                "Correct {}, so that they belong to one cluster.",
-                Advice("endpoints", "etcd_cluster_client_urls and etcd_cluster_endpoints"),
-            ),
+            "Correct etcd_cluster_client_urls and etcd_cluster_endpoints, so that they belong to one cluster.",
         )
     if state.has_other_password:
         return AuthenticationPlan((SET_ROOT_PASSWORD,))

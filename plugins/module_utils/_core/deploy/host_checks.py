@@ -39,9 +39,8 @@ def check_unique_identities(hosts: t.Sequence[Host]) -> Refusal | None:
                     codes.PEER_URL_IN_USE,
                     f"{first_host.name} and {host.name} both have the peer address {address}",
                     Advice(
-                        "Give each host unique peer_urls.",
                         "Give each host a unique etcd_cluster_address, or unique etcd_cluster_peer_urls if it has any.",
-                        "Give each member its own initial-advertise-peer-urls in its configuration.",
+                        foreign="Give each member its own initial-advertise-peer-urls in its configuration.",
                     ),
                 )
     return None
@@ -231,18 +230,16 @@ def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, overrides: Ove
     if not is_bootstrap and overrides.rebuild:
         return advise("If the data is lost, add {} to rebuild {} too.", terms.accept(codes.DATA_LOST), host_names(lost))
     if not is_bootstrap:
-        rebuild = Advice(f"rebuild: {lost[0].name}", terms.rebuild(lost[0].name))
         leave = Advice("use " + terms.accept(codes.DATA_LOST), foreign="remove it from the group")
         return in_order(
-            advise("If the data is lost, rebuild the member ({}).", rebuild),
+            advise("If the data is lost, rebuild the member ({}).", terms.rebuild(lost[0].name)),
             advise("If the host is no longer a member, {}.", leave),
         )
     mismatch = f", not {overrides.forget}" if overrides.forget else ""
     start_empty = advise(
         " For a new, empty cluster, use {}{}.", terms.setting("forget", overrides.cluster_name), mismatch
     )
-    restore = terms.playbook("restore", restore_from="FILE")
-    restore_backup = advise("If the cluster is permanently lost, restore a backup ({}).", restore)
+    restore_backup = advise("If the cluster is permanently lost, restore a backup ({}).", terms.RESTORE)
     return restore_backup + Advice(start_empty, foreign="")
 
 
@@ -256,11 +253,10 @@ def stale_data_refusal(message: str, wipe: Advice | None = None) -> Refusal:
 
 def _wipe_advice(host: Host, overrides: Overrides) -> Advice:
     """Returns the setting or the command with which the user allows wiping the host's data."""
-    consent = terms.setting("wipe_stale_data", "true")
     if overrides.rebuild not in ("", host.name):
         # During another member's rebuild, a rebuild of this member would be refused in turn.
-        return consent
-    return Advice(consent, terms.playbook("deploy", wipe_stale_data="true"), terms.rebuild(host.name))
+        return terms.setting("wipe_stale_data", "true")
+    return Advice(terms.playbook("deploy", wipe_stale_data="true"), foreign=terms.rebuild(host.name))
 
 
 def host_names(hosts: t.Sequence[Host]) -> str:

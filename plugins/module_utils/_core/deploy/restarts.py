@@ -155,7 +155,7 @@ def unlisted_members(cluster: Cluster, hosts: t.Sequence[Host]) -> tuple[Member,
 
 def unlisted_remedy(down: t.Sequence[Member]) -> Advice:
     """Returns the advice for members that are down and outside the inventory group, which no deployment can start."""
-    removals = Advice(terms.setting("remove_unlisted", "true"), join_advice("; ", map(terms.removal, down)))
+    removals = join_advice("; ", map(terms.removal, down))
     return in_order(
         f"Bring back {join_labels(down)}.", advise("Remove members that are permanently lost ({}).", removals)
     )

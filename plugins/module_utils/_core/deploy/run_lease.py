@@ -13,7 +13,6 @@ import typing as t
 from dataclasses import asdict, dataclass, fields, replace
 
 from ..refusals import refusal as codes
-from ..refusals.advice import Advice, advise
 from ..refusals.refusal import Refusal
 
 # A lease younger than this fraction of its TTL needs no renewal.
@@ -144,11 +143,7 @@ def _refuse_run_in_progress(holder: Holder, advice: str) -> Refusal:
     return Refusal(
         codes.RUN_IN_PROGRESS,
         f"another run is changing this cluster: {holder}",
-        advise(
-            "Run this again when it has finished, or wait for it ({}). {}",
-            Advice("wait_timeout", "-e etcd_cluster_wait_for_run=600"),
-            advice,
-        ),
+        f"Run this again when it has finished, or wait for it (-e etcd_cluster_wait_for_run=600). {advice}",
     )
 
 

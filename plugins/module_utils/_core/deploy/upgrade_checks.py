@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from ..member.rolling import gate
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise
+from ..refusals.advice import advise
 from ..refusals.check_table import BLOCKING, FIXABLE, CheckResult
 from ..refusals.refusal import CODES, Refusal
 from ..state import versions
@@ -278,13 +278,10 @@ def _check_files_read(request: UpgradeRequest, members: t.Iterable[Member]) -> R
     return request.refuse(
         codes.RAFT_FILES_UNREAD,
         f"cannot verify that it can start with the snapshot and WAL files of {unread_members}",
-        Advice(
-            "Run the playbook quorum.etcd.upgrade, which reads these files on each host.",
-            advise(
-                "Rebuild a member whose files are damaged ({}). To upgrade unchecked, use {}.",
-                terms.rebuild(terms.NAME),
-                terms.accept(codes.RAFT_FILES_UNREAD),
-            ),
+        advise(
+            "Rebuild a member whose files are damaged ({}). To upgrade unchecked, use {}.",
+            terms.rebuild(terms.NAME),
+            terms.accept(codes.RAFT_FILES_UNREAD),
         ),
     )
 

@@ -177,7 +177,7 @@ RESTORE_QUORUM = in_order(
 FINISH_RESTORE = advise(
     "Finish it with the same snapshot ({}). After a recovery, that is the newest backup. Data from before the restore "
     "is in member-before-restore-*.",
-    Advice("restore_from", RESTORE),
+    RESTORE,
 )
 LOG_IN = Advice(
     "Set username and password to those of a user with the root role.",
@@ -189,5 +189,5 @@ USE_HTTPS = Advice(
     "Use https:// in etcd_cluster_endpoints and etcd_cluster_client_urls, or unset them.",
 )
 # The second variable of each overrides the first.
-UPGRADE_TARGET = Advice("upgrade_to", "etcd_cluster_version (and etcd_cluster_upgrade_to, if it is set)")
+UPGRADE_TARGET = "etcd_cluster_version (and etcd_cluster_upgrade_to, if it is set)"
 DOWNGRADE_TARGET = Advice("release", "etcd_cluster_version (and etcd_cluster_downgrade_to, if it is set)")

@@ -10,7 +10,6 @@ from dataclasses import replace
 
 from ..deploy.deployment import BOOTSTRAP, TAKE_SNAPSHOT, Deployment, Verdict
 from ..deploy.move import DOWNGRADE, RESTART, RESTORE, START, Move
-from ..refusals.advice import Advice
 from ..refusals.refusal import NEEDS_ALL_HOSTS, Refusal
 from ..state.steps import ENABLE_DOWNGRADE, UPDATE_PEER_URLS
 from .upgrade import UPGRADE
@@ -25,7 +24,7 @@ _REASONS = {
 
 def needs_all_hosts(reason: str) -> Refusal:
     """Returns the refusal for a change that cannot be made with --limit."""
-    next_step = Advice("Run this again without limit.", "Run the playbook without --limit.")
+    next_step = "Run the playbook without --limit."
     return Refusal(NEEDS_ALL_HOSTS, f"this change needs hosts outside the limit: {reason}", next_step, final=True)
 
 

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
 from tests.support.accepted_codes import all_codes_but
-from tests.support.next_steps import arguments_in, module_step, options_in, playbook_step
+from tests.support.next_steps import arguments_in, playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     CLUSTER_ID,
     cluster,
@@ -295,7 +295,6 @@ def test_deploy_does_not_offer_itself_for_a_dead_member_outside_the_group():
     found = refusal(cluster(*voters(3, dead_ones=1)), running("m1"), running("m2"), fresh("m4"))
     assert "quorum.etcd.deploy" not in playbook_step(found)
     assert arguments_in(playbook_step(found), "remove") == ["-e", "etcd_cluster_member=m3"]
-    assert options_in(module_step(found)) == {"remove_unlisted": True}
 
 
 def test_removal_is_not_offered_for_an_unreachable_member_outside_the_group_that_may_vote():

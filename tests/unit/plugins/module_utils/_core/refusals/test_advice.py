@@ -40,6 +40,15 @@ ROLE_ONLY = re.compile(
     r"|client_files|ca_files|_functions/release_archive|image_binary|job_status|health/unattended"
     r"|diagnosis/(certificates|manual|outage|rejoin|repairs)|backup/point_in_time|keys/(restore|kubernetes/collector)"
 )
+# Definitions that no module reaches. Their files are still checked in the other contexts.
+NOT_IN_MODULES = {
+    "check_unique_identities",
+    "plan_password_reset",
+    "_data_lost_after_restore",
+    "_no_survivor",
+    "_refuse_run_in_progress",
+    "UPGRADE_TARGET",
+}
 # Code that validates a module's options, or that the role never reaches.
 MODULE_ONLY = re.compile(
     r"_core/access/|_module/|_functions/(etcd_user|identity_options)|lease_renewal"
@@ -51,7 +60,7 @@ MANAGED_ONLY = re.compile(
     r"_core/rollout/(upgrade|downgrade|rolling)|upgrade_checks|refusals/duplicates|diagnosis/binaries"
 )
 
-ROLE_VARIABLE = re.compile(r"\betcd_cluster_(?!info\b|plan\b)\w+")
+ROLE_VARIABLE = re.compile(r"\betcd_cluster_(?!info\b)\w+")
 MODULE_OPTION = re.compile(
     r"\bstate: |\baccept: |(?<![\w-])(request_timeout|wait_timeout|ca_cert|client_cert|client_key|validate_certs"
     r"|peer_urls|member_id|username|data_dir|wal_dir|max_size|skip_hash_check|database_only)\b|\b(force|learner): "
@@ -64,10 +73,17 @@ def called(node):
     return getattr(node.func, "attr", getattr(node.func, "id", "")) if isinstance(node, ast.Call) else ""
 
 
+def contexts_of(node, outer):
+    """The contexts in which a node is used, given those of the code around it."""
+    name = ast.unparse(node.targets[0]) if isinstance(node, ast.Assign) else getattr(node, "name", "")
+    return [one for one in outer if one != advice.MODULE] if name in NOT_IN_MODULES else outer
+
+
 def texts_in(node, constants, contexts=advice.CONTEXTS):
     """Each sentence or command in the code, with the contexts in which it is shown."""
     if isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant):
         return
+    contexts = contexts_of(node, contexts)
     if called(node) == "Advice":
         given = {**dict(zip(advice.CONTEXTS, node.args)), **{one.arg: one.value for one in node.keywords}}
         source = None
