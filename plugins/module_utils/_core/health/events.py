@@ -23,18 +23,6 @@ LEARNER_READY = "learner_ready"
 ALARM = "alarm"
 CERTIFICATE_EXPIRES = "certificate_expires"
 VERSION_RULE = "version_rule"
-KINDS = (
-    MEMBER_DOWN,
-    MEMBER_BACK,
-    QUORUM_AT_RISK,
-    QUORUM_LOST,
-    ACCESS_LOST,
-    LEADER_CHANGED,
-    LEARNER_READY,
-    ALARM,
-    CERTIFICATE_EXPIRES,
-    VERSION_RULE,
-)
 
 CONFIRMATION_POLLS = 2
 """Consecutive polls needed to confirm a change, because members appear to be down during an election."""

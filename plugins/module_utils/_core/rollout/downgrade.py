@@ -53,12 +53,9 @@ def invalid_target(target: str) -> Refusal:
 # Preconditions and wait conditions
 
 
-def check_preconditions(cluster: Cluster, minor: Minor, release: str = "") -> Refusal | None:
-    """Returns the first reason why a downgrade to `minor` cannot start or continue, or None.
-
-    `release` is the target as messages show it.
-    """
-    checks = DowngradeChecks(cluster, minor, release or format_minor(minor))
+def check_preconditions(cluster: Cluster, minor: Minor) -> Refusal | None:
+    """Returns the first reason why a downgrade to `minor` cannot start or continue, or None."""
+    checks = DowngradeChecks(cluster, minor, format_minor(minor))
     return check_changeable(cluster) or first_refusal((*checks.version_checks(), *checks.member_checks()))
 
 

@@ -10,7 +10,6 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health import events as events_module
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.events import (
-    KINDS,
     WatchState,
     current_conditions,
     detect_events,
@@ -109,10 +108,6 @@ def test_unreachable_cluster_keeps_its_member_conditions():
     for expected in ([], ["quorum_lost"], []):
         known, events = detect_events(known, unreachable_conditions(known, "quorum_lost", "Connection refused"))
         assert [event.kind for event in events] == expected
-
-
-def test_event_kinds_are_distinct():
-    assert len(set(KINDS)) == 10
 
 
 def test_quorum_with_unreachable_members_is_at_risk():
