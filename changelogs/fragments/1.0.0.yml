@@ -19,7 +19,7 @@ removed_features:
 security_fixes:
   - The error for an invalid off-site command does not show its arguments.
 bugfixes:
-  - The role's results are no longer corrupted by a password that occurs in them.
+  - The role's results are no longer corrupted by a password that occurs in them, so it also accepts one that occurs in a member's name or URL.
   - etcd_backup - refuse with ``masked_result`` instead of storing a name or record in which Ansible has masked a password.
   - Backups that are uploaded to one directory in the same second do not overwrite each other.
   - restore - order the clusters in a directory by the record that each restore writes, instead of by clocks.

@@ -42,7 +42,7 @@ class _Loader(SourceFileLoader):
     def get_data(self, path: str) -> bytes:
         return super().get_data(self._cache_file() if path.endswith(".pyc") else path)
 
-    def set_data(self, _path: str, data: t.Any, **options: t.Any) -> None:  # type: ignore[override]
+    def set_data(self, path: str, data: t.Any, **options: t.Any) -> None:  # noqa: ARG002
         super().set_data(self._cache_file(), data, **options)
 
     def _cache_file(self) -> str:
@@ -59,4 +59,4 @@ class Finder:
         file = Path(next(iter(path)), f"{name.rpartition('.')[2]}.py")
         if not file.is_file():
             return None
-        return spec_from_file_location(name, file, loader=_Loader(name, str(file)))
+        return spec_from_file_location(name, file, loader=_Loader(name, str(file)))  # type: ignore[arg-type]

@@ -54,3 +54,11 @@ def test_a_password_that_occurs_in_a_result_does_not_corrupt_it(site):
 def test_no_uploaded_call_remains_on_the_host(site):
     assert site.changes("deploy") == []
     assert site.shell("n1", "find /home/deployer/tmp -type f") == ""
+
+
+def test_the_password_may_be_the_name_of_the_member(site):
+    site.variables["root_password"] = "n1"
+    site.play("deploy", previous_root_password=ROOT_PASSWORD)
+    site.play("restart")
+    site.play("check")
+    assert site.changes("deploy") == []
