@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import io
 import json
+import os
 import re
 import typing as t
 import zipfile
@@ -50,11 +51,15 @@ def sources(modules: t.Iterable[str]) -> dict[str, str]:
     """Returns the source of these modules and of all that they import, by their paths on a host."""
     texts: dict[str, str] = {}
     to_visit = list(modules)
+    visited: set[str] = set()
     while to_visit:
         name = to_visit.pop()
-        path = _ROOT / f"{name.replace('.', '/')}.py"
-        if name not in texts and path.is_file():
-            texts[name] = path.read_text("utf-8")
+        if name in visited:
+            continue
+        visited.add(name)
+        path = f"{_ROOT}/{name.replace('.', '/')}.py"
+        if os.path.isfile(path):
+            texts[name] = Path(path).read_text("utf-8")
             to_visit += imports(name, texts[name])
     files = {f"{_PACKAGE}/{name.replace('.', '/')}.py": text for name, text in texts.items()}
     init_files = {}

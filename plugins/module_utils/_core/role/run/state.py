@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import hashlib
 import typing as t
-from collections import ChainMap
 from functools import cached_property
 
 from ...options.play_hosts import PlayHosts, play_hosts_of
@@ -259,12 +258,12 @@ class Run:
 
     def _results_of(self, host: str) -> t.Mapping[str, t.Any]:
         """Returns a host's variables, unless its results remain from an earlier use of the role in this playbook."""
-        variables = self._variables["hostvars"][host]
-        options = variables.get(OPTIONS)
-        if _role_id(options) != _role_id(self.read("options", shared=True)):
+        hostvars = self._variables["hostvars"]
+        # Results have no templates, and Ansible would copy each one in search of them. Tests give a dictionary.
+        variables = hostvars[host] if isinstance(hostvars, dict) else hostvars.raw_get(host)
+        if _role_id(variables.get(OPTIONS)) != _role_id(self.read("options", shared=True)):
             return {}
-        # Ansible copies a host's variable each time that it is read.
-        return ChainMap({OPTIONS: options}, variables)
+        return variables
 
     @cached_property
     def excluded(self) -> dict[str, Data]:
