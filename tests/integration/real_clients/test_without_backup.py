@@ -95,7 +95,8 @@ def test_a_definition_returns_with_its_resources_and_their_dependents(site):
 def test_a_restored_object_takes_no_address_port_or_volume_of_a_newer_one(site):
     space = Namespace(site.api_server, "taken")
     space.create()
-    storage = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
+    # Without a class of its own, the released volume could be bound to a pending claim of another test.
+    storage = {"accessModes": ["ReadWriteOnce"], "storageClassName": "taken"}
     volume = {**storage, "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/data"}}
     claim = {**storage, "resources": {"requests": {"storage": "1Gi"}}, "volumeName": "disk"}
     create(site, "PersistentVolume", "disk", spec=volume)
