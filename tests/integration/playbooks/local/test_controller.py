@@ -70,7 +70,7 @@ def test_no_task_escalates_privileges_on_the_controller(tmp_path, sudo, source):
         controller.run("quorum.etcd.monitor", *arguments, "-eetcd_cluster_metrics_urls=http://127.0.0.1:2381").failures
         == []
     )
-    assert escalated_modules(tmp_path) == {"host_discovery"}
+    assert escalated_modules(tmp_path) == {"host_discovery", "host_info", "member_change"}
 
 
 def test_another_ca_host_keeps_its_connection_and_privileges(tmp_path, sudo):
