@@ -9,6 +9,9 @@ import typing as t
 from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
 
+from ..plugin_utils import _preload  # noqa: F401  # pylint: disable=unused-import
+
+# isort: split
 from ..module_utils._core.config.member_address import PLACEHOLDER
 from ..module_utils._core.options import entry_points, misspellings, parser
 from ..module_utils._core.options.controller import Controller, absolute_paths

@@ -4,15 +4,16 @@
 
 from __future__ import annotations
 
-import importlib
-import pkgutil
 import typing as t
 
+from ..plugin_utils import _preload  # noqa: F401  # pylint: disable=unused-import
+
+# isort: split
 from ..module_utils._client.errors import EtcdError
 from ..module_utils._functions.failures import exception_result, failure_result
 from ..module_utils._functions.results import Failed
 from ..module_utils._operations.cluster.exceptions import Refused
-from ..plugin_utils import _leases, _steps
+from ..plugin_utils import _leases
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._compat import Loop
 from ..plugin_utils._scope import STEPS, Scope
@@ -20,10 +21,6 @@ from ..plugin_utils._step import Aborted, End, Step
 from ..plugin_utils._steps import diagnosis, lease
 
 ARGUMENTS = {"name": {"type": "str", "required": True}, "options": {"type": "dict", "default": {}}}
-
-# Imported once by Ansible's main process, and not by the worker of each task.
-for _file in pkgutil.iter_modules(_steps.__path__):
-    importlib.import_module(f"{_steps.__name__}.{_file.name}")
 
 
 class ActionModule(Action):

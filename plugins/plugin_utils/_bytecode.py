@@ -8,6 +8,7 @@ The cache is not beside the sources, because `ansible-galaxy collection verify` 
 
 from __future__ import annotations
 
+import contextlib
 import os
 import sys
 import typing as t
@@ -60,3 +61,14 @@ class Finder:
         if not file.is_file():
             return None
         return spec_from_file_location(name, file, loader=_Loader(name, str(file)))  # type: ignore[arg-type]
+
+
+@contextlib.contextmanager
+def cached_imports() -> t.Iterator[None]:
+    """Uses the cache for the imports within the block. A plugin must not leave Ansible's import hooks changed."""
+    finder = Finder()
+    sys.meta_path.insert(0, finder)
+    try:
+        yield
+    finally:
+        sys.meta_path.remove(finder)

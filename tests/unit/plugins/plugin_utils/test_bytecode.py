@@ -69,3 +69,10 @@ def test_an_unusable_cache_is_ignored(home, source):
 @pytest.mark.parametrize("name", ["ansible_collections.other.etcd.plugins.module_utils.sample", f"{NAME}_package"])
 def test_other_collections_and_packages_are_left_to_ansible(source, name):
     assert _bytecode.Finder().find_spec(name, [str(source.parent)]) is None
+
+
+def test_the_import_hooks_are_restored_after_the_block():
+    before = list(sys.meta_path)
+    with _bytecode.cached_imports():
+        assert isinstance(sys.meta_path[0], _bytecode.Finder)
+    assert sys.meta_path == before
