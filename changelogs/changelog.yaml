@@ -730,7 +730,8 @@ releases:
         newest backup.
       - Creating the CAs keeps an existing ``.gitignore``, and hides no other files
         from git.
-      - The role's results are no longer corrupted by a password that occurs in them.
+      - The role's results are no longer corrupted by a password that occurs in them,
+        so it also accepts one that occurs in a member's name or URL.
       - etcd_backup - refuse with ``masked_result`` instead of storing a name or record
         in which Ansible has masked a password.
       - etcd_data_dir_snapshot - give the snapshot the member's last Raft index, so
@@ -753,7 +754,8 @@ releases:
       - The error for a cron expression in a schedule gives an example instead of
         a translation.
       - The playbooks are faster, because the role starts no ``AnsibleModule`` for
-        its own work on the hosts.
+        its own work on the hosts, and the controller caches the collection's bytecode
+        in ``~/.ansible``.
       - ansible-doc lists the role's common variables once, under the entry point
         ``main``.
       - etcd_snapshot, etcd_backup, etcd_data_dir_snapshot - return ``snapshot.is_stale``.
@@ -776,4 +778,4 @@ releases:
       - The error for an invalid off-site command does not show its arguments.
     fragments:
     - 1.0.0.yml
-    release_date: '2027-01-07'
+    release_date: '2027-01-08'
