@@ -79,6 +79,7 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ('a"b', "It must be a name"),
         ("x" * 57, "at most 56 characters"),
     ],
+    "etcd_cluster_recover_from": [(8, "etcd_cluster_recover_from is 8. It must be text")],
     "etcd_cluster_member_name": [
         ("", "etcd_cluster_member_name is empty. It must be a name"),
         ("n1,n2", "etcd_cluster_member_name is 'n1,n2'. It must be a name without spaces, commas"),

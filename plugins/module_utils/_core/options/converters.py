@@ -51,11 +51,18 @@ def lower_case(value: t.Any) -> str:
     return text(value).lower()
 
 
-def member_name(value: t.Any) -> str:
-    """Converts a member name to text. Rejects a value that Ansible has read as a Boolean or a decimal number."""
-    if isinstance(value, (bool, float)):
+def name(value: t.Any) -> str:
+    """Converts a name to trimmed text. Rejects a Boolean or a number, whose spelling is lost: YAML reads 010 as 8."""
+    if isinstance(value, (int, float)):
         raise ConversionError(f"It must be text. {QUOTE_IT}")
     return text(value)
+
+
+def optional_name(value: t.Any) -> str:
+    """Converts a name to trimmed text. Null and false become an empty string."""
+    if value is False:
+        return ""
+    return name(value)
 
 
 def boolean(value: t.Any) -> bool:

@@ -13,7 +13,6 @@ from ..deploy.authentication import MAX_PASSWORD_BYTES
 from ..refusals.refusal import INVALID_VARIABLE, ROOT_PASSWORD_LOST, Refusal
 from . import clients, validation
 from . import controller as role_controller
-from .converters import QUOTE_IT
 from .parser import TYPES, Parsed
 from .variables import VARIABLES, Use
 
@@ -167,13 +166,8 @@ def comparison_problems(parsed: Parsed, discovered: t.Container[str], is_foreign
 
 def warnings(scope: Scope, parsed: Parsed, secrets: t.Mapping[str, t.Any]) -> list[str]:
     """Returns warnings about role variables that are valid, but may not do what the user expects."""
-    messages = [warning for name, warning in parsed.warnings.items() if name in scope.read + scope.checked]
+    messages: list[str] = []
     if scope.needs_all_hosts and secrets.get(_ROOT_PASSWORD):
         messages += clients.login_warnings(parsed.values)
     messages += settings.deprecations(parsed.values.get(settings.SETTINGS, {}), scope.release)
-    for name, value in secrets.items():
-        if isinstance(value, (int, float)):
-            messages.append(
-                f"{name} is a number and is used as Ansible read it, so 0123 is 83 and 1.10 is 1.1. {QUOTE_IT}"
-            )
     return messages

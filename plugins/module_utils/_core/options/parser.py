@@ -12,7 +12,7 @@ from ..backup.encryption import has_private_key
 from ..records.options import Variables
 from . import clients
 from . import converters as types
-from .variables import PREFIX, VARIABLES, Kind
+from .variables import PREFIX, VARIABLES
 
 TYPES: t.Mapping[str, types.Converter] = {
     name: variable.convert for name, variable in VARIABLES.items() if not variable.secret
@@ -26,11 +26,10 @@ class EvaluationError(Exception):
 
 @dataclass
 class Parsed:
-    """Typed values, errors and warnings by variable name. A variable has either a value or an error."""
+    """Typed values and errors by variable name. A variable has either a value or an error."""
 
     values: dict[str, t.Any] = field(default_factory=dict)
     errors: dict[str, str] = field(default_factory=dict)
-    warnings: dict[str, str] = field(default_factory=dict)
 
     @property
     def variables(self) -> Variables:
@@ -56,8 +55,6 @@ def parse(defined: t.Container[str], read: t.Callable[[str, t.Mapping[str, t.Any
             parsed.errors[name] = f"{name} is {_describe_invalid_value(name, raw)}. {error}"
         else:
             parsed.values[name] = value
-            if VARIABLES[name].kind is Kind.NAME and value and _has_number(raw):
-                parsed.warnings[name] = f"{name} is not text and is read as {value!r}. {types.QUOTE_IT}"
     return parsed
 
 
@@ -68,9 +65,3 @@ def _describe_invalid_value(name: str, raw: t.Any) -> str:
     if raw in ("", None):
         return "empty"
     return repr(raw)
-
-
-def _has_number(raw: t.Any) -> bool:
-    """Returns whether a value is a number, or a list that contains one."""
-    values = raw if isinstance(raw, list) else [raw]
-    return any(isinstance(value, (int, float)) for value in values)

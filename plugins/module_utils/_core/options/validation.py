@@ -19,13 +19,11 @@ ALL_SETTINGS = "etcd_cluster__all_settings"
 
 def secret_problems(secrets: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     """Returns a message for each secret that is not text."""
-    messages: list[str] = []
-    for name, secret in parser.SECRETS.items():
-        value = secrets.get(name)
-        is_number = isinstance(value, (int, float)) and value not in (False, True)
-        if not (value is None or isinstance(value, str) or (is_number and secret.may_be_number)):
-            messages.append(f"{name} is not text, so Ansible may have changed it: YAML reads 0123 as 83. {QUOTE_IT}")
-    return tuple(messages)
+    return tuple(
+        f"{name} is not text, so Ansible may have changed it: YAML reads 0123 as 83. {QUOTE_IT}"
+        for name in parser.SECRETS
+        if secrets.get(name) is not None and not isinstance(secrets[name], str)
+    )
 
 
 def typed_problems(options: t.Mapping[str, t.Any], errors: t.Mapping[str, str], release: str = "") -> tuple[str, ...]:

@@ -47,8 +47,6 @@ class Kind(enum.Enum):
     """What a role variable holds, if that needs special handling."""
 
     PLAIN = enum.auto()
-    # A name, which can consist of digits. YAML reads 010 as 8 and 1.10 as 1.1, and the original spelling is lost.
-    NAME = enum.auto()
     # A path on the controller, relative to the working directory.
     PATH = enum.auto()
     # A file of tasks on the controller.
@@ -74,8 +72,6 @@ class Variable(t.NamedTuple):
     derived_from: tuple[str, ...] = ()
     # Whether the value is a secret, which is not parsed, so that no task result contains it.
     secret: bool = False
-    # Whether the secret may be a number instead of text.
-    may_be_number: bool = False
     # Whether the variable concerns only one run or one controller, so that the hosts do not record that it was set.
     per_run: bool = False
 
@@ -130,14 +126,14 @@ _DECLARED = (
     Variable("preset", types.choice("default", "ssd", "wan", "small")),
     Variable("certificates", types.choice("private_ca", "given", "host")),
     Variable("group", text, use=Use.IDENTITY | Use.REBOOT | Use.REPLACE | Use.RESTORE, per_run=True),
-    Variable("name", text, checks.cluster_name, Use.MONITOR | Use.METRICS | Use.REPLACE | Use.RESTORE, Kind.NAME),
-    Variable("service", text, checks.service, Use.QUERY | Use.MAINTAIN | Use.REMOVE, Kind.NAME),
+    Variable("name", types.name, checks.cluster_name, Use.MONITOR | Use.METRICS | Use.REPLACE | Use.RESTORE),
+    Variable("service", types.name, checks.service, Use.QUERY | Use.MAINTAIN | Use.REMOVE),
     Variable("system_user", text, checks.account),
     Variable("system_group", text, checks.account),
     Variable("ca_host", text, per_run=True),
-    Variable("member_name", types.member_name, checks.plain_name, Use.IDENTITY, Kind.NAME, flag="name"),
-    Variable("member", types.member_name, checks.member, Use.REMOVE | Use.REPLACE, Kind.NAME, per_run=True),
-    Variable("members", list_of(types.member_name), checks.member, Use.REBOOT | Use.RESTORE, Kind.NAME, per_run=True),
+    Variable("member_name", types.name, checks.plain_name, Use.IDENTITY, flag="name"),
+    Variable("member", types.name, checks.member, Use.REMOVE | Use.REPLACE, per_run=True),
+    Variable("members", list_of(types.name), checks.member, Use.REBOOT | Use.RESTORE, per_run=True),
     Variable("network", optional_text, optional(checks.network), per_run=True),
     Variable("address", types.address, checks.address, Use.QUERY | Use.MONITOR),
     _url_list("peer_urls", checks.member_url, Use.QUERY, "initial-advertise-peer-urls", "peer_port"),
@@ -173,7 +169,7 @@ _DECLARED = (
     Variable("rehearse_from", optional_text, optional(checks.backup_file), Use.BACKUP, Kind.PATH, per_run=True),
     Variable("archive", optional_text, matching(r"|\S.*", "a path on the controller or a URL"), per_run=True),
     Variable("forget", optional_text, use=Use.RESTORE, per_run=True),
-    Variable("recover_from", optional_text, use=Use.RESTORE, kind=Kind.NAME, per_run=True),
+    Variable("recover_from", types.optional_name, use=Use.RESTORE, per_run=True),
     Variable("backup_schedule", optional_text, checks.calendar, Use.SCHEDULE),
     Variable("backup_wal_interval", integer, checks.wal_interval, Use.SCHEDULE),
     Variable("maintain_schedule", optional_text, checks.calendar, Use.MAINTAIN_SCHEDULE),
@@ -210,7 +206,7 @@ _DECLARED = (
     Variable("root_password", text, secret=True),
     Variable("previous_root_password", text, secret=True, per_run=True),
     # Existing CA keys may be encrypted with a number.
-    Variable("ca_passphrase", text, secret=True, may_be_number=True, per_run=True),
+    Variable("ca_passphrase", text, secret=True, per_run=True),
 )
 VARIABLES: t.Mapping[str, Variable] = {PREFIX + variable.name: variable for variable in _DECLARED}
 

@@ -74,10 +74,11 @@ def test_a_missing_ca_dir_names_the_inventories_and_the_existing_cas():
     assert all(path in problem for path in ("/a", "/b", "/old"))
 
 
-def test_numbers_that_stand_for_text_get_a_warning_without_the_secret():
-    name, secret = entry_points.warnings(*inputs("main", {"name": 1.1, "ca_passphrase": 87654321}))
-    assert (name.split()[0], secret.split()[0]) == ("etcd_cluster_name", "etcd_cluster_ca_passphrase")
-    assert "87654321" not in secret
+@pytest.mark.parametrize("number", [8, 1.1, True])
+@pytest.mark.parametrize("name", ["name", "service", "member_name", "ca_passphrase"])
+def test_a_number_cannot_stand_for_a_name_or_a_secret(name, number):
+    (problem,) = entry_points.problems(*inputs("main", {name: number}), {}, CONTROLLER)
+    assert problem.split()[0] == f"etcd_cluster_{name}"
 
 
 @pytest.mark.parametrize(

@@ -34,7 +34,7 @@ def value(name, raw):
         ("members", ["a", "b"], ["a,b", " a, b, ", '["a", "b"]', "['a','b']", "[a,b]", ("a ", "b")]),
         ("members", ["a", "b"], ["a\nb\n", "[ a, b ]", "['a', \"b\",]"]),
         ("certificate_names", ["::1", "::2"], ["[::1],[::2]", "[[::1],[::2]]"]),
-        ("members", ["1"], [1, "1", [1]]),
+        ("members", ["1"], ["1", ["1"]]),
         ("members", ["010", "1.10"], ["010,1.10"]),
         ("members", [], [None, "", "[]"]),
         ("members", [","], [","]),
@@ -68,7 +68,7 @@ def test_all_forms_give_the_clean_value(name, clean, forms):
         ("name", [["a"], {"a": 1}]),
         ("restore_keys", [1, True, {"a": 1}, [["/a"]], '["/a", b]', '["/a"']),
         ("member", [1.1, False]),
-        ("members", [{"a": 1}, '{"a": 1}', [["a"]]]),
+        ("members", [{"a": 1}, '{"a": 1}', [["a"]], 8, [8]]),
         ("settings", ["a", "{a", ["a"], "a=1,a=2", "feature-gates=A=true,B=true"]),
     ],
 )

@@ -221,7 +221,7 @@ def test_settings_are_checked_against_the_etcd_version():
         ({"etcd_cluster_root_password": "", "etcd_cluster_ca_passphrase": None}, ""),
         ({"etcd_cluster_root_password": "n2"}, ""),
         *(({"etcd_cluster_root_password": value}, "Quote it") for value in (123456, 0, 1.1, False, ["a"])),
-        ({"etcd_cluster_ca_passphrase": 12345678}, ""),
+        ({"etcd_cluster_ca_passphrase": 12345678}, "Quote it"),
     ],
 )
 def test_secret_must_be_text(secrets, expected):
