@@ -9,7 +9,7 @@ from ...module_utils._core.records.desired import DirectoryData, FileData
 from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.existing.neighbors import package_unit
-from ...module_utils._core.role.install.installation import hold_command
+from ...module_utils._core.role.install.installation import check_hold, family_of, hold_command
 from ...module_utils._core.role.run.host_prerequisites import check_binary_version, check_disk_space, download_failure
 from ...module_utils._functions import host_files, host_info
 from .._call import Call
@@ -45,22 +45,18 @@ def _apt_arguments(step: Step) -> Data:
 def hold(step: Step) -> None:
     """Holds etcd's packages at their version if requested: unattended upgrades would restart all members at once."""
     command = hold_command(step.run)
-    if not command:
-        return
-    # A package manager may lack the plugin for holds.
-    result = step.command(*command, changes=False, required=False)
-    step.changed |= result["rc"] == 0
-    if result["rc"]:
-        step.warn(
-            f"{' '.join(command)} failed on {step.host}: {result['stderr'] or result['msg']} Exclude the packages "
-            "from unattended upgrades yourself."
-        )
+    if command:
+        step.require(check_hold(step.run, step.command(*command, required=False)))
 
 
 def install(step: Step) -> None:
     """Installs and holds etcd's packages, without letting their scripts start or stop any unit."""
     run = step.run
     manager = _package_manager(step)
+    # Only apt's holds are inspected, so a later run would not notice that another hold has failed.
+    hold_query = family_of(run.options["system"] or {}).hold_query
+    if hold_query and hold_command(run):
+        step.require(check_hold(run, step.query(*hold_query, required=False)))
     neighbor = package_unit(run)
     # The package must not start a member with its own settings. The role's unit replaces the mask if it has this name.
     if not neighbor and (run.options["service"] != "etcd" or not run.observed["service"]["known"]):

@@ -45,13 +45,16 @@ class Family(t.NamedTuple):
     packages: tuple[str, ...] = ()
     hold: tuple[str, ...] = ()
     release: tuple[str, ...] = ()
+    # A query that fails if the package manager lacks its plugin for holds.
+    hold_query: tuple[str, ...] = ()
     tool: PackageTool = PackageTool()
 
 
 _DPKG = PackageTool(
     ("dpkg", "--search"), ("dpkg", "--dry-run", "--remove"), ("dpkg", "--remove"), ("apt-mark", "unhold")
 )
-_DNF = Family(hold=("dnf", "versionlock", "add"), release=("dnf", "versionlock", "delete"))
+_VERSIONLOCK = ("dnf", "versionlock")
+_DNF = Family(hold=(*_VERSIONLOCK, "add"), release=(*_VERSIONLOCK, "delete"), hold_query=(*_VERSIONLOCK, "list"))
 # By ID in /etc/os-release. apt needs no release, because the role lets it change held packages.
 _FAMILIES = {
     "debian": Family(("etcd-server", "etcd-client"), ("apt-mark", "hold"), tool=_DPKG),
@@ -118,6 +121,17 @@ def installation_state(options: Options, target: str, binary: str) -> Installati
 def hold_command(run: Run) -> list[str]:
     """Returns the command that holds the etcd packages at their version, or an empty list if they are not held."""
     return with_packages(run.desired["hold_command"], run.desired["packages"])
+
+
+def check_hold(run: Run, result: t.Mapping[str, t.Any]) -> t.Iterator[Refusal]:
+    """Refuses if a command for package holds has failed."""
+    if result["rc"]:
+        yield Refusal(
+            BINARY_UNAVAILABLE,
+            f"cannot hold the etcd packages on {run.host}: {result['stderr'] or result['msg']}".rstrip("."),
+            "Fix that cause; dnf needs its versionlock plugin. If unattended upgrades exclude etcd in another way, set "
+            "etcd_cluster_hold_packages to false.",
+        )
 
 
 def _release_options(options: Options) -> Release:

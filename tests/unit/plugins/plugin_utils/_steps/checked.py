@@ -18,10 +18,11 @@ RENEWAL = "host_lease renew"
 QUERIES = (
     *("getent", "journalctl", "dpkg --search", "dpkg --dry-run", "ufw status", "ufw --dry-run"),
     "firewall-cmd --state",
+    "dnf versionlock list",
 )
 # The calls whose failure does not end their step at once, and why.
 INFO, INSPECTION = "etcd_cluster_info", "host_info"
-HOLDS = ("apt-mark", "dnf versionlock")
+RELEASES = ("apt-mark unhold", "dnf versionlock delete")
 FIREWALLS = ("firewall-cmd --state", "ufw status")
 TOLERATED = {
     # They report what they cannot read, or a later task does.
@@ -52,11 +53,11 @@ TOLERATED = {
     "restore_keys.plan": ("member_replay", "member_replay_search", INFO),
     "change.finish": (INFO,),
     "members.promote": ("etcd_member",),
-    "members.restart": (INSPECTION, *HOLDS),
+    "members.restart": (INSPECTION, *RELEASES),
     # The tool may be missing, or the package may have no hold.
     "firewall.open_ports": FIREWALLS,
-    **dict.fromkeys(("install.host", "install.stage_version"), HOLDS),
-    "uninstall.delete": (*HOLDS, "dpkg --search", "dpkg --dry-run", "systemctl unmask"),
+    **dict.fromkeys(("install.host", "install.stage_version"), RELEASES),
+    "uninstall.delete": (*RELEASES, "dpkg --search", "dpkg --dry-run", "systemctl unmask"),
     # All jobs are tested before the step fails.
     "jobs.run_once": ("systemctl start", "journalctl"),
     # The cleanup continues, and the host of a removed member may be dead.

@@ -64,10 +64,26 @@ def test_an_installation_starts_no_unit_and_ends_with_a_hold(manager, module):
     assert installation.environment["NEEDRESTART_SUSPEND"] == "1"
 
 
+FEDORA = {"architecture": "x86_64", "name": "Fedora 43", "ids": ["fedora"], "version": "43"}
+
+
 def test_a_lock_of_dnf_is_released_first():
-    fedora = {"architecture": "x86_64", "name": "Fedora 43", "ids": ["fedora"], "version": "43"}
-    step = play("install.stage_version", install("dnf", system=fedora).context())
-    assert [call.args.get("argv", [call.module] * 3)[2] for call in step.calls] == ["delete", "package", "add"]
+    step = play("install.stage_version", install("dnf", system=FEDORA).context())
+    actions = [call.args.get("argv", [call.module] * 3)[2] for call in step.calls]
+    assert actions == ["list", "delete", "package", "add"]
+
+
+@pytest.mark.parametrize(("holds", "outcome"), [(True, "binary_unavailable"), (False, "ok")])
+def test_packages_that_dnf_cannot_hold_are_installed_only_without_a_hold(holds, outcome):
+    run = install("dnf", system=FEDORA, hold_packages=holds)
+    step = play("install.stage_version", run.context(), dnf={"rc": 1, "stderr": "No such command: versionlock."})
+    is_installed = any(call.module == "package" for call in step.calls)
+    assert (step.outcome, is_installed) == (outcome, not holds)
+
+
+def test_a_failed_hold_fails_the_installation():
+    failure = {"apt-mark hold": {"rc": 100, "stderr": "E: Could not get lock"}}
+    assert play("install.stage_version", install("apt").context(), **failure).outcome == "binary_unavailable"
 
 
 def test_another_instance_keeps_the_unit_of_the_package_as_it_was():
