@@ -22,6 +22,8 @@ from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible.vars.plugins import get_vars_from_inventory_sources
 
+from ..module_utils._formats.bounded import require_small
+
 Data = t.Dict[str, t.Any]
 
 ANSIBLE_VERSION: str = release.__version__
@@ -44,6 +46,7 @@ def extra_variables(loader: t.Any) -> list[str]:
 
 def file_content(loader: t.Any, path: str) -> bytes:
     """Reads a file, and decrypts it in memory if it is in Ansible Vault."""
+    require_small(path)
     # The loader's public methods return text, or write the decrypted file to disk.
     return bytes(loader._get_file_contents(path)[0])
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 import typing as t
 
@@ -15,6 +16,7 @@ from ansible.utils.display import Display
 from ..module_utils._core.config.host_network import HostNetwork
 from ..module_utils._core.records.discovery import Data, Discovery
 from ..module_utils._core.role.run.operations import Operation
+from ..module_utils._formats.bounded import MAX_YAML_BYTES, LimitExceeded, require_depth, require_size
 from ..module_utils._functions import host_discovery
 from ._call import Call
 from ._role_variables import DEFAULT_ADDRESS, RoleVariables
@@ -38,7 +40,7 @@ class HostDiscovery:
             if is_required:
                 raise
             return {}
-        except AnsibleError as error:
+        except (AnsibleError, LimitExceeded) as error:
             if not operation.tolerates_unreadable_hosts:
                 raise
             host = self._target.variables["inventory_hostname"]
@@ -79,13 +81,23 @@ def discover(run: t.Callable[[Call[t.Mapping[str, t.Any]]], t.Mapping[str, t.Any
         found = run(Call(host_discovery.discover, **arguments, documents=documents))
         if not found.get("unparsed"):
             return t.cast(Discovery, found)
-        documents.update({path: _parse_yaml(text) for path, text in found["unparsed"].items()})
+        documents.update({path: _parse_yaml(path, text) for path, text in found["unparsed"].items()})
 
 
-def _parse_yaml(text: str) -> t.Any:
-    """Returns a YAML document as JSON-compatible values, or None if it is invalid."""
+def _parse_yaml(path: str, text: str) -> t.Any:
+    """Returns a YAML document as JSON-compatible values, or None if it is invalid. Raises LimitExceeded."""
+    require_size(path, len(text), MAX_YAML_BYTES)
     try:
-        return json.loads(json.dumps(yaml.safe_load(text.encode()), default=str))
+        depth = 0
+        for event in yaml.parse(text.encode()):
+            depth += isinstance(event, yaml.CollectionStartEvent) - isinstance(event, yaml.CollectionEndEvent)
+            require_depth(path, depth)
+        expanded = io.StringIO()
+        # Aliases can multiply a document's size.
+        for part in json.JSONEncoder(default=str).iterencode(yaml.safe_load(text.encode())):
+            expanded.write(part)
+            require_size(path, expanded.tell(), MAX_YAML_BYTES)
+        return json.loads(expanded.getvalue())
     except (yaml.YAMLError, TypeError, ValueError):
         # etcd and the kubelet cannot start with an invalid file either, so it counts as empty.
         return None

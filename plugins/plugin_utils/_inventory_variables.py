@@ -14,6 +14,7 @@ from pathlib import Path
 import yaml
 
 from ..module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
+from ..module_utils._formats.bounded import read_bytes
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..module_utils._operations.host.atomic import flush, replace_file
 
@@ -69,7 +70,7 @@ def _variables_file(parent: Path, name: str) -> Path:
 
 def _read_if_exists(path: Path) -> str:
     if path.exists():
-        return path.read_bytes().decode()
+        return read_bytes(path).decode()
     return ""
 
 
@@ -84,7 +85,7 @@ def _yaml_to_append(path: Path, variables: dict[str, t.Any]) -> str:
         # The file must still parse with the text appended.
         if _top_level_keys(f"{_read_if_exists(path)}\n{text}") == [*existing, *missing]:
             return text
-    except (yaml.YAMLError, TypeError):
+    except (yaml.YAMLError, TypeError, RecursionError):
         pass
     directory = path.with_suffix("") if path.suffix in (".yml", ".yaml", ".json") else path
     message = f"variables cannot be appended to {path}, because it is encrypted or not in YAML's block style"

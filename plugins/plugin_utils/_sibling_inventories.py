@@ -16,10 +16,10 @@ from pathlib import Path
 
 from ..module_utils._core.state.cluster_name import composed_name
 from ..module_utils._core.state.text import decode_text
+from ..module_utils._formats.bounded import read_start
 
 _SUFFIXES = ("", ".yml", ".yaml", ".json", ".ini", ".toml")
 _NAME = re.compile(r"""(?m)^[^#;\n]*\betcd_cluster_name"?\s*[:=]\s*["']?([^"',#}\n]+)""")
-_MAX_BYTES = 2**20
 DEFAULT_NAME = "etcd"
 
 
@@ -42,11 +42,8 @@ def glob_paths(directory: Path, pattern: str) -> list[Path]:
 
 
 def text_of(path: Path) -> str:
-    """Returns the text of a file up to a size limit, or "" if it is not a readable file."""
-    if not (os.path.isfile(path) and os.access(path, os.R_OK)):
-        return ""
-    with path.open("rb") as file:
-        return decode_text(file.read(_MAX_BYTES), "ignore").replace("\r\n", "\n")
+    """Returns the start of a file as text, or "" if it is not a readable file."""
+    return decode_text(read_start(path), "ignore").replace("\r\n", "\n")
 
 
 def sibling_inventories(inventory: Inventory, base: Path) -> list[str]:

@@ -24,7 +24,7 @@ CORE = sorted((MODULE_UTILS / "_core").rglob("*.py"))
 # What each layer may import of ours besides itself. `_client` shares the core's values, not its decisions.
 ALLOWED_IMPORTS = {
     "_core": set(),
-    "_formats": {"_core.state.text"},
+    "_formats": {"_core.state.text", "_core.refusals"},
     "_client": {"_formats", "_core.state.model", "_core.state.text", "_core.refusals"},
     "_operations": {"_client", "_formats", "_core"},
     "_functions": {"_operations", "_client", "_formats", "_core"},

@@ -11,6 +11,7 @@ import typing as t
 from os.path import expanduser
 from types import MappingProxyType
 
+from .._formats.bounded import read_bytes
 from .._operations.host import git_ignore
 from .._operations.host.atomic import flush, rename, replacing
 from .._operations.tls.ca_key import UnusableKey
@@ -136,9 +137,8 @@ def _store_provided_files(
     for path, text in certificates.items():
         _replace_file(expanduser(path), text.encode(), _PUBLIC)
     for source, path in sorted(_path_pairs(copies), key=lambda pair: not pair[0].endswith(".key")):
-        with open(source, "rb") as file:
-            mode = stat.S_IMODE(os.fstat(file.fileno()).st_mode)
-            _replace_file(path, file.read(), _Access(mode, key_access.group))
+        mode = stat.S_IMODE(os.stat(source).st_mode)
+        _replace_file(path, read_bytes(source), _Access(mode, key_access.group))
 
 
 def _replace_file(path: str, content: bytes, access: _Access) -> None:

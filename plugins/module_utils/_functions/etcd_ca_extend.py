@@ -12,9 +12,9 @@ from .._core.state.text import decode_keys
 from .._core.state.times import utc_text
 from .._core.tls.ca_directory import CaKey, protection_of
 from .._core.tls.renewal import SECONDS_PER_DAY
+from .._formats.bounded import read_bytes
 from .._formats.pki.x509 import InvalidCertificate, read_certificate
 from .._operations.host.atomic import replace_file
-from .._operations.host.file_facts import read_bytes
 from .._operations.tls.ca_extension import CannotExtend, extend_ca_certificate
 from .results import Failed, Outcome
 

@@ -11,8 +11,8 @@ import typing as t
 
 from .._core.state.text import decode_keys
 from .._core.tls.ca_directory import CaKey, protection_of
+from .._formats.bounded import read_bytes
 from .._formats.pki.x509 import InvalidCertificate
-from .._operations.host.file_facts import read_bytes
 from .._operations.host.host_files import HostFileProblem
 from .._operations.tls.ca_extension import CannotExtend, load_signing_key
 from .._operations.tls.expired import install_renewals, renew_certificate

@@ -15,6 +15,7 @@ from .._core.refusals import terms
 from .._core.refusals.advice import Advice, Text, advise, either
 from .._core.refusals.check_table import checks_text
 from .._core.state.model import STALLING_DISKS, hex_id
+from .._formats.bounded import LimitExceeded
 from .._operations.cluster.exceptions import ApplyFailed, Refused
 from .results import Failed, Outcome, Result
 from .waits import freed_data, waits_data
@@ -28,6 +29,9 @@ def exception_result(cause: Exception) -> Result:
         return {"failed": True, **failure_result(cause), "changed": False, "done": []}
     if isinstance(cause, Failed):
         return {"failed": True, "msg": str(cause), **cause.fields}
+    if isinstance(cause, RecursionError):
+        nested = LimitExceeded("an input", "it is nested too deeply", "Correct it. Run with -vvv to see what read it.")
+        return {**exception_result(nested), "traceback": traceback.format_exc()}
     if isinstance(cause, PermissionError):
         return {"failed": True, "msg": f"{cause}. Run this as root (become).", "traceback": traceback.format_exc()}
     error = EtcdError(SERVER_ERROR, f"internal error ({type(cause).__name__}: {cause})", next_step=_REPORT_BUG)

@@ -16,6 +16,7 @@ from .._core.discovery.overrides import overrides_of
 from .._core.discovery.supervisors import SYSTEMD
 from .._core.discovery.units import cluster_name_in
 from .._core.records.discovery import Discovery
+from .._formats.bounded import read_bytes
 from .._formats.pki.pem import certificates_only
 from .._formats.pki.x509 import InvalidCertificate, read_certificate
 from .._operations.data.data_dir import has_stored_keys
@@ -228,7 +229,6 @@ def find_address(urls: Data, settings_file: str, certificate: str) -> str | None
 def _first_alt_name(path: str) -> str:
     """Returns a certificate's first subject alternative name; empty if the file is missing or invalid."""
     try:
-        with open(path, "rb") as file:
-            return read_certificate(file.read()).first_alt_name
+        return read_certificate(read_bytes(path)).first_alt_name
     except (FileNotFoundError, InvalidCertificate):
         return ""

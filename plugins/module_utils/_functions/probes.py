@@ -10,6 +10,7 @@ import os
 import socket
 import time
 
+from .._formats.bounded import read_bytes
 from .results import Failed, Outcome
 
 _CONNECT_SECONDS = 5
@@ -27,8 +28,7 @@ class Space(Outcome):
 
 def read_file(path: str) -> Content:
     try:
-        with open(os.path.expanduser(path), "rb") as file:
-            return {"content": binascii.b2a_base64(file.read(), newline=False).decode()}
+        return {"content": binascii.b2a_base64(read_bytes(os.path.expanduser(path)), newline=False).decode()}
     except OSError as error:
         raise Failed(f"Cannot read {path}: {error.strerror}. Check the path and its permissions.") from error
 

@@ -15,14 +15,13 @@ import typing as t
 import urllib.parse
 
 from .._core.state.text import decode_text
+from .._formats.bounded import MAX_DATA_BYTES, open_file, read_chunks, read_stream
 from .._operations.host.atomic import rename
 from .._operations.host.release_archive import checksum_of
 from .results import Failed, Outcome
 
 _CHECKSUM_FILE = "SHA256SUMS"
 _STALL_SECONDS = 60
-_CHUNK_BYTES = 1 << 16
-_MAX_CHECKSUM_FILE_BYTES = 1 << 20
 # A partial file of this age is that of a killed run.
 _ABANDONED_SECONDS = 3600
 PARTIAL_SUFFIX = ".partial"
@@ -77,7 +76,7 @@ class Release:
         if "/" not in source:
             return pinned.lower()
         with _open_source(source) as file:
-            text = decode_text(file.read(_MAX_CHECKSUM_FILE_BYTES), "replace")
+            text = decode_text(read_stream(file, _hide_credentials(source)), "replace")
         for line in text.splitlines():
             words = line.split()
             # A line has a digest and a path, which `*` precedes in binary mode.
@@ -136,7 +135,7 @@ def _remove_abandoned(directory: str) -> None:
 
 def _read_chunks(source: str) -> t.Iterator[bytes]:
     with _open_source(source) as file:
-        yield from iter(lambda: file.read(_CHUNK_BYTES), b"")
+        yield from read_chunks(file, _hide_credentials(source), MAX_DATA_BYTES)
 
 
 @contextlib.contextmanager
@@ -163,7 +162,7 @@ def _cause_of(error: Exception, source: str) -> str:
 
 def _open_url_or_file(source: str) -> t.BinaryIO:
     if "://" not in source:
-        return open(source, "rb")
+        return open_file(source, MAX_DATA_BYTES)
     # The controller has Ansible. Its steps import this file without downloading anything.
     from ansible.module_utils import urls  # pylint: disable=import-outside-toplevel
 

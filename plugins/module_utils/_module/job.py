@@ -17,6 +17,7 @@ from .._client.auth.password_file import root_login
 from .._client.endpoint import Connection
 from .._client.errors import EtcdError
 from .._core.refusals.advice import PLAYBOOK, wording
+from .._formats.bounded import read_bytes, read_stream
 from .._operations.cluster.exceptions import Refused
 from .._operations.host.job_status import Owner, read_last_run, update_last_run
 
@@ -39,8 +40,8 @@ class JobError(Exception):
 
 def read_settings(path: str) -> Settings:
     """Reads a job's settings from a JSON file that may have comment lines."""
-    with open(path, encoding="utf-8") as file:
-        return t.cast(Settings, json.loads("".join(line for line in file if not line.startswith("#"))))
+    lines = read_bytes(path).splitlines()
+    return t.cast(Settings, json.loads(b"\n".join(line for line in lines if not line.startswith(b"#"))))
 
 
 def owner_of(settings: Settings) -> Owner:
@@ -145,7 +146,7 @@ def job_connection(settings: t.Mapping[str, t.Any]) -> t.Iterator[Connection]:
             if sys.stdin.buffer.seekable():
                 # A job may connect more than once.
                 sys.stdin.buffer.seek(0)
-            key.write(sys.stdin.buffer.read())
+            key.write(read_stream(sys.stdin.buffer, "the client key"))
             options["client_key"] = f"/proc/self/fd/{key.fileno()}"
         yield Connection(**options)
 

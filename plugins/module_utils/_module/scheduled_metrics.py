@@ -14,13 +14,13 @@ from .._core.output.textfile import HostState, textfile_text
 from .._core.service.jobs import ARCHIVE, BACKUP, MAINTAIN
 from .._core.state.quorum import alarms_of
 from .._core.state.times import unix_time
+from .._formats.bounded import read_bytes
 from .._formats.pki.x509 import InvalidCertificate, read_certificates
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe
 from .._operations.discovery.schedule import is_role_file
 from .._operations.host.atomic import replace_file
-from .._operations.host.file_facts import read_bytes
 from .._operations.host.job_status import find_schedule
 from .._operations.host.programs import run_program
 from .job import Job, Settings, error_text, job_connection, owner_of, read_settings
@@ -96,6 +96,6 @@ def _certificate_expiries(path: str) -> list[tuple[str, bool, float]]:
             (path, certificate.is_ca, float(certificate.not_after))
             for certificate in read_certificates(read_bytes(path))
         ]
-    except (OSError, InvalidCertificate):
+    except (OSError, Refused, InvalidCertificate):
         expiries = []
     return expiries or [(path, False, 0)]

@@ -10,6 +10,7 @@ import re
 from ..._core.refusals import terms
 from ..._core.refusals.advice import Advice
 from ..._core.state.text import decode_text
+from ..._formats.bounded import read_bytes
 from ..errors import AUTH_FAILED, EtcdError
 
 
@@ -17,8 +18,7 @@ def root_login(path: str) -> dict[str, str]:
     """Returns `username` and `password` for root, whose password is the first line of a file. Raises EtcdError."""
     step = Advice("Correct root_password_file, or set username and password.", terms.LOG_IN)
     try:
-        with open(path, "rb") as file:
-            password = re.split("[\r\n]", decode_text(file.read()))[0]
+        password = re.split("[\r\n]", decode_text(read_bytes(path)))[0]
     except (OSError, UnicodeError) as error:
         cause = getattr(error, "strerror", "it is not text")
         raise EtcdError(AUTH_FAILED, f"cannot read the root password from {path}: {cause}", next_step=step) from None

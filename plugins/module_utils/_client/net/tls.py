@@ -17,6 +17,7 @@ import typing as t
 
 from ..._core.refusals import terms
 from ..._core.refusals.advice import FOREIGN, Advice, Text, advise, wording
+from ..._formats.bounded import read_bytes
 from ..._formats.pki import pem
 from ..._formats.pki.tls_files import BUNDLE, CERTIFICATE, KEY, required_blocks
 from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificates
@@ -45,8 +46,7 @@ def read_file(path: str, option: str) -> bytes:
         next_step = advise("Save it to a file, and set {} to the file's path.", terms.option(option))
         raise TlsSettingsError(f"{_FILES[option]} is PEM text, not a path", next_step)
     try:
-        with open(path, "rb") as file:
-            return file.read()
+        return read_bytes(path)
     except OSError as error:
         raise TlsSettingsError(
             f"cannot read {_FILES[option]} {path}: {error.strerror}", _option_advice(option, "a readable file")

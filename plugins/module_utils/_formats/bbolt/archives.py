@@ -13,6 +13,8 @@ import typing as t
 import zipfile
 import zlib
 
+from ..bounded import MAX_DATA_BYTES, require_size
+
 HEAD_BYTES = 512
 _CHUNK_BYTES = 1024 * 1024
 # The offset and the bytes that identify each format.
@@ -62,6 +64,41 @@ class _LimitedStream:
         return chunk
 
 
+class TarHeader(tarfile.TarInfo):
+    """The `tarinfo` with which an archive can be read once from its start in bounded memory."""
+
+    def _proc_member(self, archive: t.Any) -> t.Any:
+        # tarfile names this method as the entry point for subclasses. It reads an extended header whole.
+        if not self.isreg():
+            require_size("a header in the tar archive", self.size)
+        archive.members.clear()
+        return super()._proc_member(archive)  # type: ignore[misc]
+
+
+class _ZipSource:
+    """A file that refuses a large read, because zipfile reads an archive's directory at once."""
+
+    def __init__(self, file: _Readable) -> None:
+        self._file = file
+
+    def __getattr__(self, name: str) -> t.Any:
+        return getattr(self._file, name)
+
+    def read(self, size: int = -1) -> bytes:
+        require_size("the list of files in the zip archive", size)
+        return self._file.read(size)
+
+
+def open_zip(file: _Readable) -> zipfile.ZipFile:
+    """Opens a zip file whose entries can be streamed in bounded memory. Raises LimitExceeded and BadZipFile."""
+    archive = zipfile.ZipFile(t.cast("t.BinaryIO", _ZipSource(file)))
+    for entry in archive.infolist():
+        # zipfile does not limit what one read returns with the other methods.
+        if entry.compress_type not in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED):
+            require_size(f"the bzip2 or LZMA entry {entry.filename}", entry.file_size, MAX_DATA_BYTES)
+    return archive
+
+
 def format_of(head: bytes) -> str | None:
     """Returns `database`, `gzip`, `zip` or `tar` for the first HEAD_BYTES of a file, or None for another format."""
     for name, (offset, magic) in _MAGIC.items():
@@ -107,7 +144,7 @@ def _entries(file: io.BufferedIOBase, limit: int) -> t.Iterable[tuple[str, _Read
 def _zip_entries(file: io.BufferedIOBase) -> t.Iterator[tuple[str, _Readable]]:
     """Yields the name and stream of each entry of a zip file. Raises Unsupported if an entry cannot be opened."""
     try:
-        with zipfile.ZipFile(file) as archive:
+        with open_zip(file) as archive:
             for entry in archive.infolist():
                 with archive.open(entry) as stream:
                     yield entry.filename, stream
@@ -117,7 +154,7 @@ def _zip_entries(file: io.BufferedIOBase) -> t.Iterator[tuple[str, _Readable]]:
 
 def _tar_entries(stream: _Readable) -> t.Iterator[tuple[str, _Readable]]:
     """Yields the name and stream of each regular file in a tar stream."""
-    with tarfile.open(fileobj=t.cast("t.BinaryIO", stream), mode="r|") as archive:
+    with tarfile.open(fileobj=t.cast("t.BinaryIO", stream), mode="r|", tarinfo=TarHeader) as archive:
         for entry in archive:
             content = archive.extractfile(entry) if entry.isfile() else None
             if content:

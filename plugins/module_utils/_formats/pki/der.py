@@ -32,10 +32,7 @@ def split(content: bytes) -> list[bytes]:
 def fields(sequence: bytes) -> list[Value]:
     """Returns the values inside an encoded sequence; empty for invalid DER or another type."""
     try:
-        tag, content = values(sequence)[0]
-        if tag == SEQUENCE:
-            return values(content)
-        return []
+        return values(values(sequence)[0][1]) if sequence[0] == SEQUENCE else []
     except (IndexError, ValueError):
         return []
 
@@ -44,6 +41,9 @@ def _positions(content: bytes) -> t.Iterator[tuple[int, int, int]]:
     """Yields the offsets of each DER value's tag, and of the start and end of its content."""
     position = 0
     while position < len(content):
+        # Zeros would otherwise be millions of empty values.
+        if not content[position]:
+            raise ValueError("a field has no tag")
         length = content[position + 1]
         start = position + 2
         if length & _LONG_FORM:

@@ -14,6 +14,7 @@ from ..._client.responses import major_and_minor
 from ..._core.access import users
 from ..._core.access.plan import AccessPlan, AccessStep
 from ..._core.access.users import User, UserGoal
+from ..._formats.bounded import read_bytes
 from ..._formats.pki.x509 import InvalidCertificate, read_certificates
 from .auth_store import AuthChange, Outcome
 
@@ -126,8 +127,7 @@ def _login_names(connection: Connection) -> tuple[str, ...]:
     if connection.username or not connection.client_cert:
         return (connection.username or "",)
     try:
-        with open(connection.client_cert, "rb") as file:
-            return tuple(certificate.common_name for certificate in read_certificates(file.read()))
+        return tuple(certificate.common_name for certificate in read_certificates(read_bytes(connection.client_cert)))
     except (OSError, InvalidCertificate) as error:
         raise EtcdError(
             errors.TLS_ERROR, f"cannot read the user name from {connection.client_cert}: {error}", sent=False

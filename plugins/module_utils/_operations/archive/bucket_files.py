@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import math
 import os
 import re
 
@@ -13,6 +12,7 @@ from ..._core.archive.description import ListedIncrement
 from ..._core.archive.increments import entries_in_name, parse_unfinished_name
 from ..._core.archive.listing import Location
 from ..._core.backup.names import may_be_snapshot, parse_backup_name
+from ..._formats.bounded import require_depth
 from ..backup.catalog import identify_backup
 from ..backup.snapshot_records import SUFFIX
 
@@ -38,12 +38,18 @@ class BucketFiles:
         self.unreadable: dict[str, OSError] = {}
         self._visited: set[str] = set()
 
-    def add_tree(self, directory: str, levels: float = math.inf) -> BucketFiles:
-        """Adds the files in a directory, and in up to `levels` of subdirectories that are not hidden."""
-        subdirectories = self._add_directory(directory)
-        if levels:
-            for subdirectory in subdirectories:
-                self.add_tree(subdirectory, levels - 1)
+    def add_tree(self, directory: str, levels: int | None = None) -> BucketFiles:
+        """Adds the files in a directory, and in all or up to `levels` of subdirectories that are not hidden.
+
+        Raises LimitExceeded.
+        """
+        pending = [(directory, 0)]
+        while pending:
+            path, depth = pending.pop()
+            require_depth(directory, depth, "Name a subdirectory, or move the deepest ones away.")
+            subdirectories = self._add_directory(path)
+            if depth != levels:
+                pending += [(subdirectory, depth + 1) for subdirectory in reversed(subdirectories)]
         return self
 
     def add_around(self, backup: str) -> BucketFiles:

@@ -10,6 +10,7 @@ import os
 import typing as t
 
 from ..._core.archive.increments import Header, IncrementPath, Name
+from ..._formats.bounded import open_file
 from ..backup.age import is_encrypted
 from ..backup.encrypted import Identity, decrypt
 from ..cluster.exceptions import Refused
@@ -72,11 +73,11 @@ class FoundIncrements:
     def _open_plain(self, path: str) -> t.IO[bytes]:
         """Opens an increment's file or, if that is encrypted, a decrypted copy that is already unlinked."""
         if not is_encrypted(path):
-            return open(path, "rb")
+            return open_file(path)
         plain = f"{self._scratch}.decrypted"
         try:
             decrypt(path, plain, self._identity)
-            return open(plain, "rb")
+            return open_file(plain)
         finally:
             with contextlib.suppress(FileNotFoundError):
                 os.unlink(plain)

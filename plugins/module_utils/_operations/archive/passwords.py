@@ -12,6 +12,7 @@ import typing as t
 
 from ..._core.backup.names import backups_by_short_name
 from ..._core.state.versions import minor_of
+from ..._formats.bounded import open_file
 from ..._formats.raft.committed import has_password, is_write
 from ..._formats.wire_format import Fields
 from ..cluster.exceptions import Refused
@@ -42,7 +43,7 @@ def remove_with_passwords(directory: str, names: t.Container[str]) -> list[str]:
     for name, path in find_increments(directory):
         if name.text not in names or hashes_passwords(os.path.join(directory, backups.get(name.backup, ""))):
             continue
-        with contextlib.suppress(DamagedIncrement, Refused, FileNotFoundError), open(path, "rb") as file:
+        with contextlib.suppress(DamagedIncrement, Refused, FileNotFoundError), open_file(path) as file:
             if any(map(has_password, Increment(file, path).entries())):
                 remove(path)
                 warnings.append(f"Deleted {path}: it has a password in clear text, and uploads are not encrypted.")

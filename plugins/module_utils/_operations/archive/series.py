@@ -12,6 +12,7 @@ import typing as t
 from ..._core.archive.increments import Base, Header, last_reachable
 from ..._core.backup.names import backup_file, time_in_name
 from ..._core.state.times import unix_time
+from ..._formats.bounded import open_file
 from ..._formats.raft.continuation import MissingEntries
 from ..data.data_dir import wal_directory
 from ..restore.history_check import database_difference, log_difference, read_ending
@@ -82,7 +83,7 @@ def _first_header(state: State, store: Store) -> Header | None:
     """Returns the header of the current series' first intact increment on this host, if there is one."""
     for name, path in sorted(find_increments(store.directory)):
         if name.series == state.series:
-            with contextlib.suppress(DamagedIncrement), open(path, "rb") as file:
+            with contextlib.suppress(DamagedIncrement), open_file(path) as file:
                 return Increment(file, path).header
     return None
 
@@ -132,7 +133,7 @@ def _copy_increment(path: str, base: Base, store: Store) -> str:
     Raises MissingEntries if the original is damaged.
     """
     try:
-        with open(path, "rb") as file, NewIncrement(store) as copy:
+        with open_file(path) as file, NewIncrement(store) as copy:
             original = Increment(file, path)
             for entry in original.entries():
                 copy.add(entry)

@@ -15,6 +15,7 @@ from ..._core.backup import encryption, snapshot_refusals
 from ..._core.backup.backups import backup_seconds
 from ..._core.backup.recipients import InvalidRecipients, parse_recipients
 from ..._core.refusals.refusal import Refusal
+from ..._formats.bounded import read_start
 from ..cluster.exceptions import Refused
 from ..host.programs import search_path
 
@@ -40,10 +41,7 @@ class WrongIdentity(Exception):
 
 def is_encrypted(path: str) -> bool:
     """Returns whether the file has an age header; False if it cannot be read."""
-    if not (os.path.isfile(path) and os.access(path, os.R_OK)):
-        return False
-    with open(path, "rb") as file:
-        return file.read(max(map(len, _HEADERS))).startswith(_HEADERS)
+    return read_start(path, max(map(len, _HEADERS))).startswith(_HEADERS)
 
 
 def check_recipients(recipients: t.Sequence[str], machine: str = _CONTROLLER) -> None:
@@ -128,8 +126,7 @@ def _file_refusal(source: str, problem: str) -> Refusal:
 
 def _require_support_for(source: str) -> None:
     """Raises Refused if the file may be for a post-quantum key, and age is too old for that."""
-    with open(source, "rb") as file:
-        is_classic = _CLASSIC_HEADER.match(file.read(64))
+    is_classic = _CLASSIC_HEADER.match(read_start(source, 64))
     version = _version(_CONTROLLER)
     if not (is_classic or encryption.supports_post_quantum(version)):
         raise Refused(encryption.too_old_to_decrypt(source, _CONTROLLER, version))

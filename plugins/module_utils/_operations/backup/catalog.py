@@ -12,12 +12,12 @@ from __future__ import annotations
 import os
 import time
 import typing as t
-from pathlib import Path
 from stat import S_ISREG
 
 from ..._core.backup.names import PLAIN_EXTENSION
 from ..._core.records.snapshots import FoundFile, ListedBackup, Listing, ReplayOrigin, SavedReplay
 from ..._core.state.model import hex_id
+from ..._formats.bounded import read_bytes
 from ..data.database_file import raft_index_of
 from ..data.member_data import stored_key_count
 from .snapshot_records import SUFFIX, Record, parse_time, read_record
@@ -123,7 +123,7 @@ def _describe_file(path: str) -> FoundFile | None:
     return {
         "size": status.st_size,
         "modified": status.st_mtime,
-        "record": Path(path + SUFFIX).read_text("utf-8", "replace") if read_record(path) else "",
+        "record": read_bytes(path + SUFFIX).decode("utf-8", "replace") if read_record(path) else "",
         "is_replayed": is_replayed(path),
     }
 

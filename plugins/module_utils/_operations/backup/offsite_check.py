@@ -12,6 +12,7 @@ import shutil
 import subprocess
 import typing as t
 
+from ..._formats.bounded import open_file
 from ..host.programs import search_path
 from ..host.system_facts import has_group, has_user
 
@@ -35,7 +36,7 @@ def offsite_problem(files: t.Sequence[str], user: str, group: str, config_dir: s
         if not os.path.exists(path):
             return f"{path} does not exist"
         if os.path.dirname(path) == config_dir and not os.path.islink(path) and os.access(path, os.R_OK):
-            with open(path, "rb") as file:
+            with open_file(path) as file:
                 is_readable = _is_permitted("-r", "/dev/stdin", user, group, file)
         else:
             is_readable = _is_permitted("-r", path, user, group)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 
+from ..._formats.bounded import read_bytes
 from .catalog import all_backups
 
 
@@ -23,7 +24,6 @@ def past_revisions(backup_dir: str | None, revision_file: str | None) -> list[in
 def restored_revision(revision_file: str) -> int | None:
     """Returns the revision at which the last restore started, or None if the file is missing or unreadable."""
     try:
-        with open(revision_file, encoding="ascii") as file:
-            return int(file.read())
+        return int(read_bytes(revision_file))
     except (OSError, ValueError):
         return None

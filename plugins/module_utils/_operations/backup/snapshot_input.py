@@ -15,6 +15,7 @@ import typing as t
 from ..._core.backup import encryption, restore_checks, snapshot_refusals
 from ..._core.backup.snapshots import Snapshot
 from ..._formats.bbolt import archives
+from ..._formats.bounded import open_file, read_chunks
 from ..cluster.exceptions import Refused
 from ..data.data_dir import is_locked
 from ..host.scratch import NoSpace, scratch_directory
@@ -24,7 +25,6 @@ from .verification import path_error, read_snapshot
 DEFAULT_MAX_SIZE = 16 * 1024**3
 # The size of a database is a multiple of this; that of a snapshot is not (etcdutl/snapshot/v3_snapshot.go hasChecksum).
 _BLOCK_BYTES = 512
-_CHUNK_BYTES = 1024 * 1024
 # Left free while unpacking, for the next two WAL segments of a member on the same disk.
 _RESERVE_BYTES = 128_000_000
 
@@ -74,7 +74,7 @@ def append_checksum(path: str) -> str:
     """Turns a database into a snapshot, and returns the SHA-256 of the resulting file. Raises OSError."""
     with open(path, "r+b") as file:
         checksum = hashlib.sha256()
-        for chunk in iter(lambda: file.read(_CHUNK_BYTES), b""):
+        for chunk in read_chunks(file, path):
             checksum.update(chunk)
         trailer = checksum.digest()
         checksum.update(trailer)
@@ -84,7 +84,7 @@ def append_checksum(path: str) -> str:
 
 def is_plain(path: str) -> bool:
     """Returns whether the file can be used as it is: a database that is followed by a checksum. Raises OSError."""
-    with open(path, "rb") as file:
+    with open_file(path) as file:
         kind = archives.format_of(file.read(archives.HEAD_BYTES))
     return kind == "database" and os.path.getsize(path) % _BLOCK_BYTES != 0
 
@@ -100,7 +100,7 @@ def _needs_conversion(path: str, skip_hash_check: bool) -> bool:
         raise Refused(snapshot_refusals.unusable_path(path, "it is not a regular file"))
     if is_encrypted(path):
         raise Refused(encryption.needs_identity(path))
-    with open(path, "rb") as file:
+    with open_file(path) as file:
         kind = archives.format_of(file.read(archives.HEAD_BYTES))
     if kind == "database":
         return _lacks_checksum(path, path, skip_hash_check)
@@ -134,7 +134,7 @@ def _unpack(path: str, target: str, limit: int) -> None:
     """
     names: list[str] = []
     try:
-        with open(path, "rb") as file:
+        with open_file(path) as file:
             for entry in archives.databases(file, limit):
                 if not names:
                     _write_chunks(entry.chunks, target)

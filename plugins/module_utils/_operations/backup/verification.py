@@ -19,6 +19,7 @@ from ..._formats.bbolt.database_content import read_content
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.bbolt.database_records import verify_database
 from ..._formats.bbolt.key_count import KeyCounter
+from ..._formats.bounded import open_file
 from ..cluster.exceptions import Refused
 from ..data.offline import to_members
 from ..host.digest import file_digest
@@ -45,7 +46,7 @@ class DamagedDatabase(Refused):
 def read_snapshot(path: str, counts_keys: bool = False) -> Snapshot:
     """Verifies the checksum and every page and record of a snapshot file. Raises Refused."""
     try:
-        with open(path, "rb") as file, ThreadPoolExecutor(1) as worker:
+        with open_file(path) as file, ThreadPoolExecutor(1) as worker:
             size = os.fstat(file.fileno()).st_size
             _require_checksum(path, size, _read_meta(path, file.fileno(), size))
             hashing = worker.submit(_verify_checksum, path, file, size)
@@ -69,7 +70,7 @@ def read_copy(path: str, sha256: str) -> Snapshot:
     try:
         if verify_checksum(path) != sha256:
             raise Refused(snapshot_refusals.damaged(path, f"it is not the verified snapshot with the SHA-256 {sha256}"))
-        with open(path, "rb") as file:
+        with open_file(path) as file:
             return _with_record(_describe(path, file.fileno())._replace(sha256=sha256))
     except FileNotFoundError as error:
         raise Refused(snapshot_refusals.missing(path)) from error
@@ -79,7 +80,7 @@ def read_copy(path: str, sha256: str) -> Snapshot:
 
 def verify_checksum(path: str) -> str:
     """Verifies only the checksum of a snapshot file, and returns the file's SHA-256. Raises Refused and OSError."""
-    with open(path, "rb") as file:
+    with open_file(path) as file:
         size = os.fstat(file.fileno()).st_size
         _require_checksum(path, size, _read_meta(path, file.fileno(), size))
         return _verify_checksum(path, file, size)

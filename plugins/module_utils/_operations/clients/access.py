@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
-from pathlib import Path
 
 from ..._client import errors
 from ..._client.endpoint import Connection, Endpoint
 from ..._client.errors import EtcdError
 from ..._client.open_endpoint import open_endpoint
 from ..._core.config.client_config import CA_FILE, CERTIFICATE_FILE, KEY_FILE
+from ..._formats.bounded import read_bytes
 from ..._formats.pki.x509 import read_certificate
 
 
@@ -44,7 +44,7 @@ def _read(endpoint: Endpoint, connection: Connection, prefixes: t.Sequence[str])
             raise
         # etcd denies a certificate without a user in the same way, but shows every user its own record.
         if connection.client_cert and not connection.username:
-            endpoint.user_roles(read_certificate(Path(connection.client_cert).read_bytes()).common_name)
+            endpoint.user_roles(read_certificate(read_bytes(connection.client_cert)).common_name)
 
 
 def _client_connection(url: str, directory: str, login: str, timeout: float) -> Connection:

@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._core.refusals.refused import Refused as Refused  # noqa: PLC0414  # pylint: disable=useless-import-alias
+
 if t.TYPE_CHECKING:
     from ..._client.errors import EtcdError
-    from ..._core.refusals.refusal import Refusal
-    from ..._core.state.model import Cluster, EndpointHealth, SlowDisk
+    from ..._core.state.model import Cluster
     from ..._core.state.steps import Step
 
 
@@ -30,27 +31,6 @@ class DefragResult(t.NamedTuple):
     before: int
     after: int
     seconds: float
-
-
-class Refused(Exception):
-    """The operation was refused, after waiting if the cause could be transient.
-
-    `healths` holds the unauthenticated health results if nothing else was available. `text` shows the user the evidence
-    for the refusal. `stalling_disks` are the slow disks that have caused the refusal.
-    """
-
-    def __init__(
-        self,
-        refusal: Refusal,
-        healths: tuple[EndpointHealth, ...] = (),
-        text: str = "",
-        stalling_disks: tuple[SlowDisk, ...] = (),
-    ) -> None:
-        super().__init__(refusal.message)
-        self.refusal = refusal
-        self.healths = healths
-        self.text = text
-        self.stalling_disks = stalling_disks
 
 
 class ApplyFailed(Exception):

@@ -11,6 +11,7 @@ import os
 
 from ..._core.state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, STAGED, UNREADABLE, DataDir
 from ..._formats.bbolt.database import InvalidDatabase, has_held_keys
+from ..._formats.bounded import open_file
 from ..._formats.raft.write_ahead_log import HEAD_BYTES, InvalidWalHeader, identity_of
 
 # A failed join leaves a new database that is safe to discard. If partially written, it occupies only a few pages on
@@ -71,7 +72,7 @@ def has_stored_keys(data_dir: str) -> bool:
 def is_locked(database: str) -> bool:
     """Returns whether an etcd process has the database open (bbolt 1.5.0 bolt_unix.go flock)."""
     try:
-        with open(database, "rb") as file:
+        with open_file(database) as file:
             fcntl.flock(file.fileno(), fcntl.LOCK_SH | fcntl.LOCK_NB)
     except FileNotFoundError:
         return False
@@ -135,7 +136,7 @@ def _read_identity(wal_dir: str, segments: list[str]) -> DataDir:
     problem = ""
     for name in segments:
         try:
-            with open(os.path.join(wal_dir, name), "rb") as segment:
+            with open_file(os.path.join(wal_dir, name)) as segment:
                 member_id, cluster_id = identity_of(segment.read(HEAD_BYTES))
             return DataDir(DATA, member_id, cluster_id)
         except InvalidWalHeader as error:
@@ -156,7 +157,7 @@ def _describe_leftover(snap_dir: str) -> str:
 
 def _has_data(database: str) -> bool:
     """Returns whether the database contains more than a failed join leaves behind."""
-    with open(database, "rb") as file:
+    with open_file(database) as file:
 
         def read_at(position: int, size: int) -> bytes:
             file.seek(position)

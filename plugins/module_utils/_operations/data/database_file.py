@@ -12,6 +12,7 @@ from contextlib import ExitStack, contextmanager, suppress
 
 from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
 from ..._formats.bbolt.database_content import DatabaseContent, read_content
+from ..._formats.bounded import open_file
 
 # A running member commits to its database at most ten times per second, and only after a change.
 _ATTEMPTS = 5
@@ -59,7 +60,7 @@ def open_database(path: str) -> t.Iterator[tuple[ReadAt, int, bool]]:
 
     A starting etcd blocks until the context exits, because bbolt locks the same file (bbolt 1.5.0 bolt_unix.go flock).
     """
-    with open(path, "rb") as file:
+    with open_file(path) as file:
         descriptor = file.fileno()
         try:
             fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)

@@ -14,6 +14,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._core.state.hosts import RaftFiles
+from ..._formats.bounded import MAX_DATA_BYTES, open_file, read_bytes
 from ..._formats.raft.committed import CommittedReader, Position, RewrittenLog
 from ..._formats.raft.continuation import MissingEntries
 from ..._formats.raft.raft_log import Damaged, LogReader, RaftLog, entry_span, read_wal, synced_beyond
@@ -50,7 +51,7 @@ class _Segment:
         Raises Damaged instead of OSError, so that a failed read differs from a failed write of the caller.
         """
         try:
-            with open(self.path, "rb") as file:
+            with open_file(self.path) as file:
                 file.seek(start)
                 yield from iter(lambda: file.read(_CHUNK_BYTES), b"")
         except OSError as error:
@@ -342,9 +343,7 @@ def _snapshot_names(snap_dir: str) -> list[tuple[str, int, int]]:
 
 def _read_snapshot_file(path: str) -> SnapshotFile | None:
     """Reads a snapshot file. Returns None if etcd would skip it. Raises OSError."""
-    with open(path, "rb") as file:
-        content = file.read()
     try:
-        return read_snapshot(content)
+        return read_snapshot(read_bytes(path, MAX_DATA_BYTES))
     except Malformed:
         return None

@@ -14,6 +14,7 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ..._formats.bounded import MAX_DATA_BYTES, LimitExceeded, read_bytes
 from ..._formats.raft.snapshot_file import parse_snapshot_name, read_snapshot
 from ..._formats.wire_format import Malformed
 
@@ -53,7 +54,6 @@ def _snapshot_voters(directory: str) -> tuple[int, ...] | None:
         names = list(filter(parse_snapshot_name, os.listdir(directory)))
         if not names:
             return ()
-        with open(os.path.join(directory, max(names)), "rb") as file:
-            return read_snapshot(file.read()).voters
-    except (OSError, Malformed):
+        return read_snapshot(read_bytes(os.path.join(directory, max(names)), MAX_DATA_BYTES)).voters
+    except (OSError, LimitExceeded, Malformed):
         return None

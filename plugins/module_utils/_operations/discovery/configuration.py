@@ -17,7 +17,7 @@ from ..._core.discovery.origins import KUBELET_CONFIG, MANIFEST_DIRS
 from ..._core.discovery.pods import live_name
 from ..._core.discovery.units import PROPERTIES, Unit, parse_units
 from ..host.programs import Runner
-from .host_files import read_text
+from .host_files import read_text, searched_text
 
 _UNIT_DIRS = ("/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
 # It exists if systemd is the init system (sd_booted(3)).
@@ -38,7 +38,7 @@ def etcd_units(run: Runner, services: t.Iterable[str], files: Files) -> list[Uni
         for path in (*glob.glob(f"{directory}/*.service"), *glob.glob(f"{directory}/*.service.d/*.conf")):
             # A drop-in at NAME.service.d/FILE.conf belongs to NAME.service.
             name = re.sub(r"[.]d/.*", "", path[len(directory) + 1 :])
-            if _mentions_etcd(" ".join([name, *_STARTUP.findall(read_text(path))]), files):
+            if _mentions_etcd(" ".join([name, *_STARTUP.findall(searched_text(path))]), files):
                 names.update(_unit_names(name))
     if not names:
         return []
@@ -56,7 +56,7 @@ def _mentions_etcd(startup: str, files: Files) -> bool:
     if any(map(_ABOUT_ETCD.search, scripts_of(startup, files))):
         return True
     for pattern in re.findall(r"(?<![\w/])/(?:etc|opt|srv)/\S+", startup):
-        if any("ETCD_" in read_text(path) for path in files.glob(pattern)):
+        if any("ETCD_" in searched_text(path) for path in files.glob(pattern)):
             return True
     return False
 

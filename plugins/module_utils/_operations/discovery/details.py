@@ -21,6 +21,7 @@ from ..._core.discovery.overrides import overriding_drop_ins
 from ..._core.discovery.pods import is_api_server_of
 from ..._core.discovery.supervisors import STATIC_POD
 from ..._core.discovery.units import Unit
+from ..._formats.bounded import read_start
 from ..data.data_dir import has_stored_keys, inspect_data_dir
 from ..data.database_file import read_database
 from ..host.local_address import is_local
@@ -29,12 +30,12 @@ from ..host.system_facts import find_user
 from ..service.static_pod import kubelet_runs
 from .configuration import find_manifests
 from .credentials import client_files, describe_ca, expired_files, has_stale_ca
-from .host_files import read_text
+from .host_files import read_text, searched_text
 from .schedule import job_variables
 
 Data = t.Dict[str, t.Any]
 
-_ELF_MAGIC = "\x7fELF"
+_ELF_MAGIC = b"\x7fELF"
 
 
 def describe_foreign_instance(
@@ -106,7 +107,7 @@ def describe_foreign_instance(
 
 def _elf_binary(instance: Instance) -> str:
     """Returns the program of an instance that has a systemd unit; empty without a unit, or if it is not an ELF file."""
-    if instance.unit and read_text(instance.binary, len(_ELF_MAGIC)) == _ELF_MAGIC:
+    if instance.unit and read_start(instance.binary, len(_ELF_MAGIC)) == _ELF_MAGIC:
         return instance.binary
     return ""
 
@@ -121,7 +122,7 @@ def _password_file(settings: t.Mapping[str, str]) -> str:
 
 def _api_server_manifests(client_urls: t.Sequence[str]) -> list[str]:
     """Returns the manifest paths of this host's Kubernetes API servers that use the etcd at these URLs."""
-    return [path for path, file in find_manifests().items() if is_api_server_of(read_text(file), client_urls)]
+    return [path for path, file in find_manifests().items() if is_api_server_of(searched_text(file), client_urls)]
 
 
 def _unit_files(unit: Unit, files: Files) -> list[str]:

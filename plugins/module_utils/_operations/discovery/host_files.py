@@ -12,27 +12,32 @@ import stat
 import typing as t
 
 from ..._core.discovery.files import NotUnderstood
+from ..._formats.bounded import read_bytes, read_start
 
-_MAX_BYTES = 1024 * 1024
+# Not `decode_text`: discovery must not find settings or CAs in UTF-16, which systemd and etcd cannot read.
+_ENCODING = "utf-8-sig"
 
 
-def _read_regular_file(path: str, size: int = _MAX_BYTES) -> str | None:
-    """Returns the first `size` bytes of a file as text; None unless it is a regular file. Raises OSError."""
+def _read_regular_file(path: str) -> str | None:
+    """Returns a file's text; None unless it is a regular file. Raises OSError and LimitExceeded."""
     try:
         if not stat.S_ISREG(os.stat(path).st_mode):
             return None
     except (FileNotFoundError, NotADirectoryError, ValueError):
         return None
-    with open(path, "rb") as file:
-        # Not `decode_text`: discovery must not find settings or CAs in UTF-16, which systemd and etcd cannot read.
-        return file.read(size).decode("utf-8-sig", "replace")
+    return read_bytes(path).decode(_ENCODING, "replace")
 
 
-def read_text(path: str, size: int = _MAX_BYTES) -> str:
-    """Returns the text of a regular file; empty if there is none or it is unreadable."""
+def read_text(path: str) -> str:
+    """Returns the text of a regular file; empty if there is none or it is unreadable. Raises LimitExceeded."""
     with contextlib.suppress(OSError):
-        return _read_regular_file(path, size) or ""
+        return _read_regular_file(path) or ""
     return ""
+
+
+def searched_text(path: str) -> str:
+    """Returns the start of a file that may belong to another program, which is not refused for its size."""
+    return read_start(path).decode(_ENCODING, "replace")
 
 
 class HostFiles:
@@ -55,9 +60,10 @@ class HostFiles:
 
     def script(self, path: str) -> str:
         """Returns the text of a file that starts with `#!`; empty for any other file."""
-        if path.startswith(("/proc/", "/sys/")) or read_text(path, 2) != "#!":
+        if path.startswith(("/proc/", "/sys/")) or read_start(path, 2) != b"#!":
             return ""
-        return read_text(path)
+        # A program may have its archive appended.
+        return searched_text(path)
 
     def load(self, path: str) -> t.Any:
         """Returns a YAML file as the controller has parsed it. If it has not, queues the text and returns None."""

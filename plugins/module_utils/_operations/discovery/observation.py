@@ -20,7 +20,7 @@ from ..host.proc import control_group, has_exited, state_and_age
 from ..host.programs import Runner
 from ..host.restart_loop import SETTLED_SECONDS, find_running_service
 from .configuration import etcd_units, find_manifests
-from .host_files import read_text
+from .host_files import read_text, searched_text
 from .processes import all_processes, etcd_processes, with_container
 
 
@@ -56,7 +56,7 @@ def observe_host(run: Runner, files: Files, service: str) -> Host:
         # A process that has exited meanwhile is unknown to systemd and to its engine, and would seem to have no unit.
         processes=[server for server in servers if not has_exited(server.pid)],
         units=units,
-        manifests={path: file for path, file in find_manifests().items() if may_run_etcd(read_text(file))},
+        manifests={path: file for path, file in find_manifests().items() if may_run_etcd(searched_text(file))},
         embedded={
             name: is_in_use(distribution.data_dir)
             for name, distribution in DISTRIBUTIONS.items()

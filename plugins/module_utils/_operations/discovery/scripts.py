@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 
 from ..._core.discovery.units import ROLE_HEADER
+from ..._formats.bounded import read_start
 
 DIRECTORY = "/usr/local/bin"
 _SCRIPT_HEADER = f"#!/bin/sh\n{ROLE_HEADER}".encode()
@@ -30,7 +31,4 @@ def find_script(service: str, directory: str = DIRECTORY) -> str:
 
 def _is_role_script(path: str) -> bool:
     """Returns whether the path is a regular file that begins with the header of the role's shell scripts."""
-    if os.path.islink(path) or not os.path.isfile(path) or not os.access(path, os.R_OK):
-        return False
-    with open(path, "rb") as file:
-        return file.read(len(_SCRIPT_HEADER)) == _SCRIPT_HEADER
+    return not os.path.islink(path) and read_start(path, len(_SCRIPT_HEADER)) == _SCRIPT_HEADER

@@ -15,10 +15,11 @@ import typing as t
 
 from ..._core.discovery.origins import CLIENT_CERTIFICATES
 from ..._core.records.evidence import CertificateFile
+from ..._formats.bounded import LimitExceeded, open_file, read_bytes
 from ..._formats.pki.x509 import InvalidCertificate, read_certificates
 from ..data.data_dir import wal_directory
 from ..data.database_file import database_path
-from ..host.file_facts import key_pair_problem, read_bytes
+from ..host.file_facts import key_pair_problem
 from .logs import time_text
 
 
@@ -41,7 +42,7 @@ def _describe_certificate(path: str, key: str) -> CertificateFile:
     """Returns a certificate file's validity dates, and any problem in loading it with the optional `key` file."""
     try:
         chain = read_certificates(read_bytes(path))
-    except (OSError, InvalidCertificate) as error:
+    except (OSError, LimitExceeded, InvalidCertificate) as error:
         problem = str(getattr(error, "strerror", error))
         return {"path": path, "ca": False, "not_before": None, "not_after": None, "expires_at": 0, "problem": problem}
     is_ca = chain[0].is_ca and not key
@@ -68,7 +69,7 @@ def last_change(data_dir: str, wal_dir: str) -> float:
     wal_path = wal_directory(data_dir, wal_dir)
     times = [0.0]
     for path in (os.path.join(member_dir, "snap", "db"), *glob.glob(f"{glob.escape(wal_path)}/*.wal")):
-        with contextlib.suppress(FileNotFoundError, NotADirectoryError), open(path, "rb") as file:
+        with contextlib.suppress(FileNotFoundError, NotADirectoryError), open_file(path) as file:
             times.append(os.fstat(file.fileno()).st_ctime)
     for path in (data_dir, member_dir, wal_path):
         with contextlib.suppress(FileNotFoundError, NotADirectoryError), os.scandir(path):

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import hashlib
 
-_CHUNK_BYTES = 1 << 20
+from ..._formats.bounded import open_file, read_chunks
 
 
-def file_digest(path: str, algorithm: str = "sha256") -> str:
-    """Returns the hexadecimal digest of a file. Raises OSError."""
+def file_digest(path: str, algorithm: str = "sha256", limit: float = float("inf")) -> str:
+    """Returns the hexadecimal digest of a file of at most `limit` bytes. Raises OSError and LimitExceeded."""
     digest = hashlib.new(algorithm)
-    with open(path, "rb") as file:
-        for chunk in iter(lambda: file.read(_CHUNK_BYTES), b""):
+    with open_file(path, limit) as file:
+        for chunk in read_chunks(file, path, limit):
             digest.update(chunk)
     return digest.hexdigest()

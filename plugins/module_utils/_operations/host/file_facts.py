@@ -12,6 +12,7 @@ from ..._client.net.tls_loading import load_identity
 from ..._core.tls.expiry import ExpiringCertificate, days_left
 from ..._core.tls.renewal import IssuedCertificate, Requirement, reason_to_renew, reason_to_replace
 from ..._core.tls.trust import CertificateIdentity
+from ..._formats.bounded import MAX_DATA_BYTES, read_bytes
 from ..._formats.pki.tls_files import CERTIFICATE, KEY, format_problem, required_blocks
 from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificate, read_certificates
 from .digest import file_digest
@@ -36,22 +37,15 @@ class CertificateSpec:
 def checksum(path: str) -> str | None:
     """Returns the file's SHA-256, or None if it does not exist."""
     try:
-        return file_digest(path)
+        return file_digest(path, limit=MAX_DATA_BYTES)
     except FileNotFoundError:
         return None
-
-
-def read_bytes(path: str) -> bytes:
-    """Returns the content of a file. Raises OSError."""
-    with open(path, "rb") as file:
-        return file.read()
 
 
 def read_text_if_exists(path: str) -> str | None:
     """Returns the file's text without invalid UTF-8, or None if it does not exist."""
     try:
-        with open(path, encoding="utf-8", errors="ignore", newline="") as file:
-            return file.read()
+        return read_bytes(path).decode("utf-8", "ignore")
     except FileNotFoundError:
         return None
 

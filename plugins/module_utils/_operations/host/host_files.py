@@ -13,6 +13,7 @@ import stat
 import typing as t
 from dataclasses import dataclass
 
+from ..._formats.bounded import read_bytes
 from .atomic import flush, remove_tree
 from .selinux import restore_contexts
 
@@ -256,8 +257,7 @@ def _current_content(path: str) -> bytes | None:
         # Replace the link itself. Its target's content, owner and permissions must not change.
         return None
     try:
-        with open(path, "rb") as file:
-            return file.read()
+        return read_bytes(path)
     except FileNotFoundError:
         return None
 

@@ -11,6 +11,9 @@ import re
 import time
 import typing as t
 
+from ..._formats.bounded import read_bytes
+from .digest import file_digest
+
 Value = t.TypeVar("Value")
 # The kernel appends this to the path of a running binary that was replaced.
 _REPLACED = " (deleted)"
@@ -36,7 +39,7 @@ class ProcessStat(t.NamedTuple):
 def read_stat(pid: int, proc: str = "/proc") -> ProcessStat:
     """Reads the state of a process. `proc` is the mount point of procfs. Raises OSError."""
     # The fields follow the command name, which is in parentheses and may contain any byte.
-    fields = _read_bytes(f"{proc}/{pid}/stat").rpartition(b")")[2].split()
+    fields = read_bytes(f"{proc}/{pid}/stat").rpartition(b")")[2].split()
     if not fields:
         raise ProcessLookupError(f"process {pid} has exited")
     return ProcessStat(fields[0].decode(), parent=int(fields[1]), terminal=int(fields[4]), start_ticks=int(fields[19]))
@@ -68,9 +71,8 @@ def replaced_binary(pid: int) -> str:
         if not link.endswith(_REPLACED):
             return ""
         path = link[: -len(_REPLACED)]
-        with open_binary(pid) as running:
-            if os.path.exists(path) and running.read() == _read_bytes(path):
-                return ""
+        if os.path.isfile(path) and file_digest(path) == read_proc(pid, lambda: file_digest(f"/proc/{pid}/exe")):
+            return ""
         return path
     except FileNotFoundError:
         return ""
@@ -92,18 +94,17 @@ def open_binary(pid: int) -> t.BinaryIO:
 
 def command_line(pid: int) -> list[str]:
     """Returns the program and arguments of a process; empty if it is exiting. Raises FileNotFoundError."""
-    return read_proc(pid, lambda: _read_bytes(f"/proc/{pid}/cmdline")).decode("utf-8", "replace").split("\0")[:-1]
+    return read_proc(pid, lambda: read_bytes(f"/proc/{pid}/cmdline")).decode("utf-8", "replace").split("\0")[:-1]
 
 
 def environment(pid: int) -> dict[str, str]:
     """Returns the environment variables of a process. If a variable occurs twice, the first counts, as in Go."""
-    entries = read_proc(pid, lambda: _read_bytes(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
+    entries = read_proc(pid, lambda: read_bytes(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
     return {name: value for name, _equals, value in (entry.partition("=") for entry in reversed(entries))}
 
 
 def proc_text(pid: int, name: str) -> str:
-    with open(f"/proc/{pid}/{name}", encoding="utf-8", errors="replace") as file:
-        return file.read()
+    return read_bytes(f"/proc/{pid}/{name}").decode("utf-8", "replace")
 
 
 def pids_matching(accepts: t.Callable[[t.Sequence[str]], bool]) -> list[int]:
@@ -145,11 +146,6 @@ def open_files(pid: int) -> set[str]:
     return read_proc(pid, read)
 
 
-def _read_bytes(path: str) -> bytes:
-    with open(path, "rb") as file:
-        return file.read()
-
-
 def read_proc(pid: int, read: t.Callable[[], Value]) -> Value:
     """Returns the result of `read`, which reads /proc/PID. If permission is denied, retries as the process's owner.
 
@@ -176,7 +172,7 @@ def _wait_for_exec(pid: int) -> None:
     """
     deadline = time.monotonic() + _EXEC_SECONDS
     while time.monotonic() < deadline:
-        name = _read_bytes(f"/proc/{pid}/comm")
+        name = read_bytes(f"/proc/{pid}/comm")
         if not name.startswith(b"(") or name.startswith(b"(sd-"):
             return
         time.sleep(_POLL_SECONDS)
@@ -186,7 +182,7 @@ def has_exited(pid: int) -> bool:
     """Returns whether a process is gone, exiting or a zombie. Raises OSError."""
     try:
         # An exiting process stays in /proc for a moment, with an empty command line.
-        return not _read_bytes(f"/proc/{pid}/cmdline")
+        return not read_bytes(f"/proc/{pid}/cmdline")
     except (FileNotFoundError, ProcessLookupError):
         return True
 

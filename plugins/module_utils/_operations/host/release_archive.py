@@ -12,6 +12,8 @@ import typing as t
 import zlib
 
 from ..._core.state.sizes import size_text
+from ..._formats.bbolt.archives import TarHeader
+from ..._formats.bounded import MAX_DATA_BYTES, open_file
 from .atomic import flush
 from .digest import file_digest
 from .host_files import HostFileProblem
@@ -33,7 +35,7 @@ def unpack(run: Runner, archive: str, directory: str) -> list[str]:
     """Extracts an archive's binaries to the directory, and returns their names. Raises HostFileProblem, OSError."""
     names: list[str] = []
     try:
-        with tarfile.open(_decompress_if_zstd(run, archive)) as packed:
+        with tarfile.open(_decompress_if_zstd(run, archive), tarinfo=TarHeader) as packed:
             for member in packed:
                 name = os.path.basename(member.name)
                 if member.isfile() and name in BINARIES and name not in names:
@@ -49,7 +51,7 @@ def unpack(run: Runner, archive: str, directory: str) -> list[str]:
 
 def _decompress_if_zstd(run: Runner, archive: str) -> str:
     """Returns the path of a decompressed copy of a zstd archive, or the unchanged path of any other archive."""
-    with open(archive, "rb") as file:
+    with open_file(archive, MAX_DATA_BYTES) as file:
         if file.read(len(_ZSTD_MAGIC)) != _ZSTD_MAGIC:
             # Python reads the other compression formats itself.
             return archive

@@ -9,6 +9,7 @@ import typing as t
 
 from ..._core.config.architecture import UNSUPPORTED_ARCH
 from ..._core.config.sources import parse_environment_file
+from ..._formats.bounded import read_bytes
 from .proc import environment, replaced_binary
 
 # The environment variables that concern etcd. Bootstrap variables apply only to the first start, so they never require
@@ -53,7 +54,6 @@ def marker_variables(pid: int) -> dict[str, str]:
 def read_environment_file(path: str) -> dict[str, str]:
     """Parses a systemd environment file; empty if it does not exist."""
     try:
-        with open(path, encoding="utf-8") as file:
-            return parse_environment_file(file.read())
+        return parse_environment_file(read_bytes(path).decode())
     except FileNotFoundError:
         return {}

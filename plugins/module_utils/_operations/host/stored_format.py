@@ -10,6 +10,7 @@ import typing as t
 
 from ..._core.refusals.advice import PLAYBOOK, wording
 from ..._core.refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE, Refusal
+from ..._formats.bounded import LimitExceeded, read_bytes
 from ..cluster.exceptions import Refused
 from .atomic import replace_file
 
@@ -39,25 +40,26 @@ class StoredFormat(t.NamedTuple):
         try:
             fields = json.loads(content)
             if not isinstance(fields, dict):
-                raise self._unreadable_error(path, "it is not a JSON object")
+                raise self.unreadable_error(path, "it is not a JSON object")
             self._check_version(path, fields.get(VERSION_KEY, 1))
             return parse(fields)
         except json.JSONDecodeError as error:
-            raise self._unreadable_error(path, f"it is not valid JSON ({error})") from error
+            raise self.unreadable_error(path, f"it is not valid JSON ({error})") from error
         except KeyError as error:
-            raise self._unreadable_error(path, f"the field {error} is missing") from error
+            raise self.unreadable_error(path, f"the field {error} is missing") from error
         except (TypeError, ValueError, OverflowError, RecursionError) as error:
-            raise self._unreadable_error(path, str(error)) from error
+            raise self.unreadable_error(path, str(error)) from error
 
     def read(self, path: str, parse: t.Callable[[Fields], T]) -> T | None:
         """Returns what `parse` makes of a JSON file's fields, or None if the file does not exist. Raises Refused."""
         try:
-            with open(path, "rb") as file:
-                content = file.read()
+            content = read_bytes(path)
         except FileNotFoundError:
             return None
+        except LimitExceeded as error:
+            raise self.unreadable_error(path, error.reason) from error
         except OSError as error:
-            raise self._unreadable_error(path, error.strerror or str(error)) from error
+            raise self.unreadable_error(path, error.strerror or str(error)) from error
         return self.decode(path, content, parse)
 
     def require_replaceable(self, path: str) -> None:
@@ -76,7 +78,7 @@ class StoredFormat(t.NamedTuple):
     def _check_version(self, path: str, version: object) -> None:
         """Refuses a format version that is invalid, or newer than this release reads."""
         if isinstance(version, bool) or not isinstance(version, int) or version < 1:
-            raise self._unreadable_error(path, f"{VERSION_KEY} is not a positive integer")
+            raise self.unreadable_error(path, f"{VERSION_KEY} is not a positive integer")
         if version > self.version:
             message = (
                 f"the {self.name} {path} has format version {version}, but this release of quorum.etcd supports only "
@@ -84,7 +86,7 @@ class StoredFormat(t.NamedTuple):
             )
             raise Refused(Refusal(FORMAT_TOO_NEW, message, self.if_newer))
 
-    def _unreadable_error(self, path: str, reason: str) -> Refused:
+    def unreadable_error(self, path: str, reason: str) -> Refused:
         message = f"the {self.name} {path} cannot be read: {reason}"
         return Refused(Refusal(RECORD_UNREADABLE, message, self.if_unreadable))
 

@@ -12,6 +12,7 @@ import pwd
 import re
 import typing as t
 
+from ..._formats.bounded import read_bytes
 from .programs import Runner
 
 # Matches the optional version or suite in an apt package specification.
@@ -28,8 +29,9 @@ def describe_system(paths: t.Sequence[str] = ("/etc/os-release", "/usr/lib/os-re
     """
     fields: dict[str, str] = {}
     for path in reversed(paths):
-        with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
-            fields = {name: value.strip("\"' \r") for name, value in re.findall(r"(?m)^(\w+)=(.*)$", file.read())}
+        with contextlib.suppress(OSError):
+            text = read_bytes(path).decode("utf-8", "replace")
+            fields = {name: value.strip("\"' \r") for name, value in re.findall(r"(?m)^(\w+)=(.*)$", text)}
     return {
         "architecture": os.uname().machine,
         "name": fields.get("PRETTY_NAME", "Linux"),

@@ -12,6 +12,7 @@ from ..._core.keys.existing import KeySample, Recent
 from ..._core.keys.later_puts import checksum
 from ..._core.keys.patterns import Selection
 from ..._formats.bbolt.key_count import Version, visit_versions
+from ..._formats.bounded import MAX_DATA_BYTES, read_bytes
 from ..._formats.raft.origin import StoredPut
 from ..._formats.wire_format import decode
 from ..data.database_file import open_database
@@ -80,8 +81,7 @@ def save_outline(outline: Outline, path: str) -> None:
 
 def load_outline(path: str) -> Outline:
     """Reads a backup's summary from the JSON file that `save_outline` has written. Raises OSError."""
-    with open(path, "rb") as file:
-        fields = json.load(file)
+    fields = json.loads(read_bytes(path, MAX_DATA_BYTES))
     raft_index, term, revision, encoded_puts, origin = fields["ending"]
     puts = [StoredPut(bytes.fromhex(key), bytes.fromhex(value), age) for key, value, age in encoded_puts]
     return Outline(

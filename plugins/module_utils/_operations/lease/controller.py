@@ -14,6 +14,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._core.deploy.run_lease import Holder
+from ..._formats.bounded import read_bytes
 from ..host.proc import read_stat
 
 _DEAD_STATES = ("Z", "X", "x")
@@ -33,8 +34,8 @@ class Processes:
         try:
             if os.readlink(f"{self.proc}/self") != str(os.getpid()):
                 return "", ""
-            with open(f"{self.proc}/sys/kernel/random/boot_id", encoding="ascii") as file:
-                return file.read().strip(), os.readlink(f"{self.proc}/self/ns/pid")
+            boot_id = read_bytes(f"{self.proc}/sys/kernel/random/boot_id").decode().strip()
+            return boot_id, os.readlink(f"{self.proc}/self/ns/pid")
         except OSError:
             return "", ""
 

@@ -19,6 +19,7 @@ import typing as t
 
 from ..._core.deploy.run_lease import Instant, Lease, lease_from_dict, lease_to_dict
 from ..._core.refusals.refusal import Refusal
+from ..._formats.bounded import LimitExceeded, read_bytes
 from ..cluster.exceptions import Refused
 from ..host.stored_format import StoredFormat
 
@@ -44,8 +45,7 @@ class LeaseProblem(Exception):
 
 def now() -> Instant:
     """Returns the boot ID and the time since boot. This clock includes suspend time and cannot be set."""
-    with open(_BOOT_ID, encoding="ascii") as file:
-        return Instant(file.read().strip(), time.clock_gettime(time.CLOCK_BOOTTIME))
+    return Instant(read_bytes(_BOOT_ID).decode().strip(), time.clock_gettime(time.CLOCK_BOOTTIME))
 
 
 def update_lease(
@@ -124,11 +124,11 @@ def _read_lease(dir_fd: int, directory: str, name: str) -> Lease | None:
     """Returns the named lease in the open directory, or None if there is none. Raises Refused."""
     path = os.path.join(directory, name + _SUFFIX)
     try:
-        descriptor = os.open(name + _SUFFIX, os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC | os.O_NONBLOCK, dir_fd=dir_fd)
+        return _FORMAT.decode(path, read_bytes(path, dir_fd=dir_fd), lease_from_dict)
     except FileNotFoundError:
         return None
-    with os.fdopen(descriptor, "rb") as file:
-        return _FORMAT.decode(path, file.read(), lease_from_dict)
+    except LimitExceeded as error:
+        raise _FORMAT.unreadable_error(path, error.reason) from error
 
 
 def _write_lease(dir_fd: int, name: str, lease: Lease) -> None:

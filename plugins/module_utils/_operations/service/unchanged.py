@@ -17,8 +17,8 @@ from dataclasses import dataclass
 
 from ..._core.service.listen_addresses import listen_addresses
 from ..._core.service.preflight import TLS_FILES, PreflightFailed, check_quota
+from ..._formats.bounded import read_bytes
 from ..._formats.pki.x509 import read_certificates
-from ..host.file_facts import read_bytes
 from ..host.proc import command_line, environment, link_target, read_status
 from ..host.programs import search_path
 from ..host.service import Service

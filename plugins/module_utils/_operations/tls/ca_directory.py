@@ -15,7 +15,8 @@ from pathlib import Path
 from ..._core.state.text import decode_keys
 from ..._core.tls.ca_directory import PLAIN, CaDirectory, CaKey, protection_of
 from ..._core.tls.ca_state import CA_PATHS
-from ..host.file_facts import read_bytes, read_text_if_exists
+from ..._formats.bounded import read_bytes
+from ..host.file_facts import read_text_if_exists
 from ..host.git_ignore import checkout_of
 from ..host.programs import execute
 from .ca_key import missing_package, signing_problem

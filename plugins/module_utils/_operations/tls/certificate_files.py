@@ -11,11 +11,12 @@ import typing as t
 from ..._client.net import tls
 from ..._client.net.tls_loading import load_cas, load_identity
 from ..._core.tls.certificate_problems import CLIENT_AUTH, SERVER_AUTH, CertificateUse, problems_of
+from ..._formats.bounded import read_bytes
 from ..._formats.pki.algorithms import EXPLICIT_CURVE, OTHER_CURVE, SUPPORTED_KEYS, unsupported_private_key
 from ..._formats.pki.pem import TEXT_FOR_PATH, Block, PemError, is_text
 from ..._formats.pki.tls_files import BUNDLE, CERTIFICATE, KEY, format_problem, required_blocks
 from ..._formats.pki.x509 import Certificate, read_der
-from ..host.file_facts import read_bytes, to_issued, to_signed
+from ..host.file_facts import to_issued, to_signed
 
 # An upper bound: a handshake completes within four rounds.
 _MAX_HANDSHAKE_ROUNDS = 8

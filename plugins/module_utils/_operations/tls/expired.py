@@ -12,10 +12,11 @@ import typing as t
 
 from ..._core.discovery.origins import BEFORE_RENEWAL
 from ..._core.tls.renewal import SECONDS_PER_DAY
+from ..._formats.bounded import read_bytes
 from ..._formats.pki.pem import certificate_texts, certificates, encode
 from ..._formats.pki.x509 import read_certificate
 from ..host.atomic import flush
-from ..host.file_facts import read_bytes, to_signed
+from ..host.file_facts import to_signed
 from ..host.host_files import Access, Difference, File, ensure_files
 from .ca_extension import CannotExtend, has_signed, sign_again
 

@@ -9,11 +9,11 @@ import datetime
 import importlib
 import ipaddress
 import typing as t
-from pathlib import Path
 
 from ..._core.state.text import decode_keys
 from ..._core.tls.ca_directory import PASSPHRASE, CaKey, protection_of
 from ..._core.tls.key_types import ECDSA, RSA
+from ..._formats.bounded import read_bytes
 from .ca_key import PACKAGE, UnusableKey, missing_package, signing_problem
 
 # The clock of a host may be behind.
@@ -47,7 +47,7 @@ class Signer:
     """
 
     def __init__(self, certificate_path: str, key_path: str, key_text: str | None, passphrase: str) -> None:
-        certificate = decode_keys(Path(certificate_path).read_bytes())
+        certificate = decode_keys(read_bytes(certificate_path))
         self._key = _load_key(key_path, key_text, passphrase, certificate)
         self._certificate = _cryptography("x509").load_pem_x509_certificate(certificate.encode())
 
@@ -105,7 +105,7 @@ def _new_key(key_type: str) -> t.Any:
 
 def _load_key(path: str, text: str | None, passphrase: str, certificate: str = "") -> t.Any:
     """Loads a private key from `text`, or else from `path`. Raises UnusableKey if it cannot sign for `certificate`."""
-    text = text or decode_keys(Path(path).read_bytes())
+    text = text or decode_keys(read_bytes(path))
     protection = protection_of(text)
     problem = missing_package() or signing_problem(CaKey(path, protection), text, None, certificate, passphrase)
     if problem:

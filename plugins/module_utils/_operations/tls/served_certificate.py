@@ -18,10 +18,11 @@ from ..._client.net.tls_handshake import HandshakeResult, probe_tls
 from ..._core.tls.certificate_problems import covers
 from ..._core.tls.expiry import ExpiringCertificate, days_left
 from ..._core.tls.renewal import normalize_name
+from ..._formats.bounded import read_bytes
 from ..._formats.pki.pem import PemError
 from ..._formats.pki.tls_files import CERTIFICATE, required_blocks
 from ..._formats.pki.x509 import Certificate, read_der
-from ..host.file_facts import read_bytes, to_issued
+from ..host.file_facts import to_issued
 from ..host.local_address import is_local
 
 _POLL_SECONDS = 0.2
