@@ -20,6 +20,8 @@ from types import CodeType
 
 from ansible import constants
 
+from ..module_utils._formats.bounded import read_start
+
 _PLUGINS = __name__.rsplit(".", 2)[0]
 _CACHED_PACKAGES = (f"{_PLUGINS}.module_utils.", f"{_PLUGINS}.plugin_utils.")
 
@@ -27,12 +29,14 @@ _CACHED_PACKAGES = (f"{_PLUGINS}.module_utils.", f"{_PLUGINS}.plugin_utils.")
 class _Loader(SourceFileLoader):
     """Python's own loader, with another place for the bytecode. It ignores a cache that it cannot read or write."""
 
+    _is_damaged = False
+
     def get_code(self, fullname: str) -> CodeType | None:
         try:
             return super().get_code(fullname)
-        except (EOFError, ValueError):
+        except (EOFError, ValueError, TypeError, ImportError):
             # A power loss can damage a cached file.
-            os.unlink(self._cache_file())
+            self._is_damaged = True
             return super().get_code(fullname)
 
     def path_stats(self, path: str) -> dict[str, t.Any]:
@@ -41,7 +45,10 @@ class _Loader(SourceFileLoader):
         return {"mtime": zlib.crc32(source), "size": len(source)}
 
     def get_data(self, path: str) -> bytes:
-        return super().get_data(self._cache_file() if path.endswith(".pyc") else path)
+        if not path.endswith(".pyc"):
+            return super().get_data(path)
+        # Python compiles the source if the cached file is empty, and then tries to replace that.
+        return b"" if self._is_damaged else read_start(self._cache_file())
 
     def set_data(self, path: str, data: t.Any, **options: t.Any) -> None:  # noqa: ARG002
         super().set_data(self._cache_file(), data, **options)

@@ -61,6 +61,15 @@ def test_a_damaged_cache_is_replaced(home, source, kept, padding):
     assert (imported_value(source), cached.stat().st_size) == (1, size)
 
 
+@pytest.mark.parametrize("damage", [lambda path: os.truncate(path, 20), lambda path: os.truncate(path, 2**40)])
+def test_a_damaged_cache_that_cannot_be_changed_is_ignored(home, source, damage):
+    imported_value(source)
+    damage(*home.glob("*/*.pyc"))
+    denied = mock.Mock(side_effect=PermissionError)
+    with mock.patch.object(os, "unlink", denied), mock.patch.object(_bytecode._Loader, "set_data"):
+        assert imported_value(source) == 1
+
+
 def test_an_unusable_cache_is_ignored(home, source):
     home.write_text("not a directory")
     assert imported_value(source) == 1
