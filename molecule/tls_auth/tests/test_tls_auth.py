@@ -9,25 +9,16 @@ A test that takes `host` runs on etcd1, etcd2 and etcd3.
 from __future__ import annotations
 
 import json
-import shlex
-
-
-def etcdctl(host, arguments, **overrides):
-    """Runs etcdctl against this host's member, with the certificates and the user from the inventory."""
-    variables = host.ansible.get_variables()
-    environment = {**variables["etcdctl_environment"], "ETCDCTL_ENDPOINTS": variables["etcd_client_url"], **overrides}
-    assignments = shlex.join(f"{name}={value}" for name, value in environment.items() if value is not None)
-    return host.run(f"env {assignments} etcdctl {arguments}")
 
 
 def test_all_three_members_vote(host):
-    members = json.loads(etcdctl(host, "member list -w json").stdout)["members"]
+    members = json.loads(host.check_output("etcdctl member list -w json"))["members"]
     assert sorted(member["name"] for member in members) == ["etcd1", "etcd2", "etcd3"]
     assert not any(member.get("isLearner") for member in members)
 
 
 def test_all_urls_are_https(host):
-    members = json.loads(etcdctl(host, "member list -w json").stdout)["members"]
+    members = json.loads(host.check_output("etcdctl member list -w json"))["members"]
     assert {url.split(":")[0] for member in members for url in member["peerURLs"] + member["clientURLs"]} == {"https"}
 
 
@@ -38,12 +29,12 @@ def test_etcd_runs_and_listens(host):
 
 
 def test_the_data_of_the_first_member_is_replicated(host):
-    assert etcdctl(host, "get before/0 --print-value-only").stdout == "written before the scenario, 0\n"
+    assert host.check_output("etcdctl get before/0 --print-value-only") == "written before the scenario, 0"
 
 
 def test_a_client_without_a_certificate_is_rejected(host):
-    assert etcdctl(host, "get before/0", ETCDCTL_CERT=None, ETCDCTL_KEY=None).failed
+    assert host.run("ETCDCTL_CERT= ETCDCTL_KEY= etcdctl get before/0").failed
 
 
 def test_a_client_without_a_password_is_rejected(host):
-    assert etcdctl(host, "get before/0", ETCDCTL_USER=None).failed
+    assert "user name is empty" in host.run("ETCDCTL_USER= etcdctl get before/0").stderr

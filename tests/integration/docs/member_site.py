@@ -11,6 +11,7 @@ from __future__ import annotations
 import json
 import os
 import random
+import re
 import shlex
 import shutil
 import subprocess
@@ -52,6 +53,21 @@ class Site:
         (self.directory / name).write_text(
             yaml.safe_dump(self._on_our_hosts(yaml.safe_load(playbook)), sort_keys=False)
         )
+
+    def replacement_play(self) -> dict[str, Any]:
+        """The play of the guide to testing playbooks, without TLS. test_molecule.py runs it as published."""
+        text = files(ROOT / "docs/guides/test-playbooks.md")["replace.yml"]
+        text = re.sub(r"^ +\{% for prefix .*?endfor %\}\n", "", text, flags=re.MULTILINE | re.DOTALL)
+        # Every host must listen on its own address.
+        text = text.replace("https://0.0.0.0", f"http://{self.address('n4')}")
+        (play,) = yaml.safe_load(re.sub(r"etcd(?=\d)", "n", text))
+        play["vars"] = {
+            "etcd_connection": {"endpoints": "{{ endpoints }}"},
+            "etcd_peer_url": self.peer_url("n4"),
+            "etcd_client_url": self.client_url("n4"),
+            "etcd_data_dir": "{{ data_dir }}",
+        }
+        return play
 
     def address(self, host: str) -> str:
         return f"{self.network}.{host.removeprefix('n')}"

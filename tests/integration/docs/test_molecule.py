@@ -195,7 +195,7 @@ def test_guide_in_another_project(engine, clone, tmp_path):
         (project / name).parent.mkdir(parents=True, exist_ok=True)
         (project / name).write_text(content)
 
-    exit_code, output = shell(commands(GUIDE), project, CHECKOUT=str(clone))
+    exit_code, output = shell(commands(GUIDE), project, REPOSITORY=clone.as_uri(), REF="main")
     assert exit_code == 0, output
     assert re.search(r"= 6 passed", output), output
     assert containers_of(engine, project) == []
@@ -222,6 +222,7 @@ STATES = {
     "{size: 3}": ("123", "123", 3, 0),
     "{size: 3, dead: 1}": ("12", "12", 3, 0),
     "{size: 3, dead: 2}": ("1", "", None, None),
+    "{size: 3, unreachable: [etcd3]}": ("12", "12", 3, 0),
     "{size: 3, learners: 1}": ("1234", "123", 3, 1),
     "{size: 3, unstarted: 1}": ("123", "123", 4, 0),
     "{size: 3, partitioned: [[etcd3]]}": ("123", "12", 3, 0),
@@ -238,15 +239,17 @@ def test_guide_states(engine, tmp_path, state):
         lab.create(scenario)
         inventory = yaml.safe_load(scenario.inventory.read_text())["all"]
         containers = {each.attrs["Config"]["Hostname"]: each for each in containers_of(engine, tmp_path)}
+        up = [name for name in names if containers[name].status == "running"]
+        assert up == [name for name in names if name not in scenario.unreachable]
 
         def run(name, command):
             endpoint = {"ETCDCTL_ENDPOINTS": inventory["hosts"][name]["etcd_client_url"]}
             return printed_by(containers[name], command, **inventory["vars"]["etcdctl_environment"] | endpoint)
 
         def succeeds_on(command):
-            return "".join(name[-1] for name in names if run(name, f"{command} >/dev/null 2>&1; echo $?") == "0\n")
+            return "".join(name[-1] for name in up if run(name, f"{command} >/dev/null 2>&1; echo $?") == "0\n")
 
-        assert succeeds_on("systemctl cat etcd") == "1234"
+        assert len(succeeds_on("systemctl cat etcd")) == len(up)
         assert succeeds_on("pgrep -x etcd") == running
         waiting.until(
             f"only the hosts {serving} to serve reads",
@@ -256,5 +259,14 @@ def test_guide_states(engine, tmp_path, state):
             members = json.loads(run("etcd1", "etcdctl member list -w json"))["members"]
             is_learner = [member.get("isLearner", False) for member in members]
             assert (is_learner.count(False), is_learner.count(True)) == (voters, learners)
+            # Plain etcdctl asks a running member itself, and on any other host finds one that serves.
+            for name in up:
+                if name[-1] in serving or name[-1] not in running:
+                    value = printed_by(containers[name], "etcdctl get before/0 --print-value-only")
+                    assert value == inventory["vars"]["etcd_data"]["before/0"] + "\n"
+                else:
+                    printed_by(containers[name], "! etcdctl --command-timeout=2s get before/0")
+        else:
+            assert inventory["vars"]["etcd_data"] == {}
     finally:
         lab.destroy(scenario)

@@ -144,10 +144,7 @@ def from_readme(site):
 
 
 def from_test_guide(site):
-    text = files(ROOT / "docs/guides/test-playbooks.md")["replace.yml"]
-    # Every host must listen on its own address.
-    text = text.replace("http://0.0.0.0", f"http://{site.address(TARGET)}")
-    return yaml.safe_load(re.sub(r"etcd(?=\d)", "n", text))
+    return [site.replacement_play()]
 
 
 def module_examples():
@@ -196,9 +193,6 @@ def run_play(site, name, *arguments, module_options=None):
     play.setdefault("vars", {}).update(
         peer_url=site.peer_url(TARGET),
         start_etcd=site.starter.command(TARGET),
-        etcd_connection={"endpoints": "{{ endpoints }}"},
-        etcd_peer_url=site.peer_url(TARGET),
-        etcd_client_url=site.client_url(TARGET),
     )
     for task in tasks_in(play["tasks"]):
         for module in ("quorum.etcd.etcd_member", "quorum.etcd.etcd_gate"):

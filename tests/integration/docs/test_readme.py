@@ -121,16 +121,7 @@ def test_replacement_in_one_play(site):
     site.start_alone("n1")
     assert failures(site.play("join.yml", "--limit", "n2,n3")) == []
     site.kill("n3")
-    playbook = files(ROOT / "docs/guides/test-playbooks.md")["replace.yml"]
-    # Every host must listen on its own address.
-    playbook = playbook.replace("http://0.0.0.0", f"http://{site.address('n4')}")
-    (play,) = yaml.safe_load(re.sub(r"etcd(?=\d)", "n", playbook))
-    play["vars"] = {
-        "etcd_connection": {"endpoints": "{{ endpoints }}"},
-        "etcd_peer_url": "http://{{ ansible_host }}:2380",
-        "etcd_client_url": "http://{{ ansible_host }}:2379",
-    }
-    site.install("replace.yml", yaml.safe_dump([play]))
+    site.install("replace.yml", yaml.safe_dump([site.replacement_play()]))
 
     assert failures(site.play("replace.yml")) == []
 

@@ -15,6 +15,7 @@ from typing import Any
 
 import docker
 import pytest
+import testinfra
 import yaml
 
 from etcd_testbed import releases
@@ -118,6 +119,57 @@ def test_an_idle_host_starts_etcd_with_what_a_member_needs_and_no_more(engine, s
     )
     on(engine, second, "etcd-stop KILL; ! pgrep -x etcd")
     assert on(engine, second, "etcd-start") == "started etcd\n"
+
+
+def ansible(made: Scenario, *arguments: str) -> subprocess.CompletedProcess[str]:
+    command = [str(Path(sys.executable).with_name("ansible")), "--inventory", str(made.inventory), *arguments]
+    environment = {**os.environ, "ANSIBLE_PIPELINING": "true"}
+    return subprocess.run(command, env=environment, capture_output=True, text=True, timeout=120, check=False)
+
+
+@pytest.mark.parametrize("kind", ["node", "systemd"])
+def test_etcdctl_has_defaults_in_testinfra_but_not_in_the_code_under_test(scenario, kind):
+    made = scenario(3, kind=kind, cluster={"size": 2, "tls": True, "auth": True})
+    lab.create(made)
+    first, second, idle = testinfra.get_hosts(
+        [f"ansible://etcd{number}" for number in (1, 2, 3)], ansible_inventory=str(made.inventory)
+    )
+
+    def answering(host, options=""):
+        return json.loads(host.check_output(f"etcdctl {options} get before/0 -w json"))["header"]["member_id"]
+
+    assert answering(idle) == answering(first) != answering(second)
+    # The certificate has the host's name. A flag replaces its default, and leaves the others.
+    assert answering(first, "--endpoints https://etcd2:2379") == answering(second)
+    assert first.run("etcdctl --user=root:wrong get before/0").failed
+
+    read = "etcdctl --command-timeout=2s get before/0"
+    assert ansible(made, "etcd1", "-m", "shell", "-a", read).returncode == 2
+    if kind == "systemd":
+        assert first.run("systemd-run --wait etcdctl version").succeeded
+        assert first.run(f"systemd-run --wait {read}").failed
+
+    variables = hosts_in(made.inventory)["etcd1"]
+    assert first.file(f"{variables['etcd_data_dir']}/member/snap/db").exists
+    for name in ("etcd_ca_file", "etcd_cert_file", "etcd_key_file"):
+        assert idle.file(variables[name]).content == Path(variables[name]).read_bytes()
+
+
+@pytest.mark.parametrize("kind", ["node", "systemd"])
+def test_an_unreachable_host_is_unreachable_for_ansible(engine, scenario, kind):
+    made = scenario(4, kind=kind, cluster={"size": 3, "tls": True, "auth": True, "unreachable": ["etcd1"]})
+    lab.create(made)
+    assert ansible(made, "etcd1", "-m", "ping").returncode == 4
+    idle = testinfra.get_host("ansible://etcd4", ansible_inventory=str(made.inventory))
+    assert idle.check_output("etcdctl put key value") == "OK"
+    lab.destroy(made)
+    assert (containers_of(engine, made), networks_of(engine, made)) == ([], [])
+
+
+def test_there_is_no_data_if_the_unreachable_hosts_have_the_quorum(scenario):
+    made = scenario(3, cluster={"size": 3, "tls": True, "auth": True, "unreachable": ["etcd2", "etcd3"]})
+    lab.create(made)
+    assert yaml.safe_load(made.inventory.read_text())["all"]["vars"]["etcd_data"] == {}
 
 
 def test_the_members_live_on_when_the_program_that_made_them_has_ended(engine, scenario, tmp_path):
@@ -244,6 +296,8 @@ def test_a_lab_that_cannot_be_made_leaves_nothing(engine, scenario):
             "driver.options.clutser is unknown; use one of: capabilities, cluster, has_etcd, kind, releases",
         ),
         (1, {"cluster": {"sise": 1}}, "driver.options.cluster.sise is unknown; use one of: auth, dead"),
+        (3, {"cluster": {"unreachable": 1}}, "driver.options.cluster.unreachable must be a list"),
+        (3, {"cluster": {"unreachable": ["etcd4"]}}, "platforms: etcd1, etcd2, etcd3"),
         (1, {"has_etcd": False, "cluster": {"size": 1}}, "remove driver.options.cluster"),
     ],
 )

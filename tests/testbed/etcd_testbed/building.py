@@ -100,7 +100,7 @@ def _change_membership(cluster: Cluster, via: Member) -> None:
     if not state.loses_quorum_when_registering:
         for learner in learners:
             _wait_in_sync(cluster, learner)
-    _wait_settled_leadership(cluster)
+    wait_settled_leadership(cluster)
 
 
 def _register_new_member(cluster: Cluster, via: Member, learner: bool) -> Member:
@@ -147,7 +147,7 @@ def _kill_voters(cluster: Cluster) -> None:
             _move_leadership(cluster, victims[-1])
     for victim in victims[: state.killed]:
         victim.kill()
-    _wait_settled_leadership(cluster)
+    wait_settled_leadership(cluster)
 
 
 def _move_leadership(cluster: Cluster, transferee: Member) -> None:
@@ -171,10 +171,10 @@ def _partition(cluster: Cluster) -> None:
     if not cluster.state.partitioned:
         return
     cluster.partition(*[[cluster[name] for name in group] for group in cluster.state.partitioned])
-    _wait_settled_leadership(cluster)
+    wait_settled_leadership(cluster)
 
 
-def _wait_settled_leadership(cluster: Cluster) -> None:
+def wait_settled_leadership(cluster: Cluster) -> None:
     """Waits until each live member reports a live leader, or none if its partition has no quorum."""
 
     def check() -> str | None:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import concurrent.futures
 import functools
 import hashlib
+import json
 import os
 import re
 import tarfile
@@ -27,6 +28,7 @@ from typing import Any
 from ..backend import Address, Host
 from ..images import recipe
 from ..images.python import archive_cache
+from . import etcdctl
 from .engine import EngineFailed, asking
 from .ownership import remove_container
 from .preflight import Engine
@@ -228,6 +230,26 @@ class ContainerHost(Host):
         result = self.run(["sh", "-ec", INSTALL_UNIT])
         if result.exit_code:
             raise EngineFailed(f"cannot install the unit etcd on {self.name}: {result.errors}")
+
+    def install_etcdctl_defaults(self, own: str, others: Sequence[str], credentials: Mapping[str, str]) -> None:
+        """Makes plain `etcdctl` work, given the client URLs of this host and of the others."""
+        contents = {
+            "PROGRAM": f"#!{PYTHON} -IS\n{Path(etcdctl.__file__).read_text()}",
+            "SETTINGS": json.dumps({"own": own, "others": others, "credentials": credentials}),
+        }
+        script = f"""
+            printf %s "$SETTINGS" > {etcdctl.SETTINGS}
+            printf %s "$PROGRAM" > {etcdctl.PROGRAM}
+            chmod 755 {etcdctl.PROGRAM}
+        """
+        result = self.run(["sh", "-ec", script], contents)
+        if result.exit_code:
+            raise EngineFailed(f"cannot install {etcdctl.PROGRAM} on {self.name}: {result.errors}")
+
+    def power_off(self) -> None:
+        """Kills the container, so that nothing answers at its address."""
+        with asking(f"power off {self.name}"):
+            self._api.stop(self.container, timeout=0)
 
     def wait_up(self) -> None:
         """Waits until the host accepts commands and, with systemd, has finished booting."""

@@ -4,7 +4,7 @@
 """Creates the hosts of a Molecule scenario in their initial state, and keeps them until its destroy step.
 
 A scenario lists its hosts as platforms, whose names are also those of the members. `driver.options.cluster` sets the
-initial state, with the arguments of :class:`etcd_testbed.Cluster`:
+initial state, with the arguments of :class:`etcd_testbed.Cluster`, and `unreachable`, the hosts that are powered off:
 
     driver:
       options:
@@ -28,6 +28,7 @@ from __future__ import annotations
 import concurrent.futures
 import dataclasses
 import os
+import re
 import shlex
 import shutil
 import uuid
@@ -38,24 +39,25 @@ from typing import Any
 
 import yaml
 
-from .. import releases, writing
-from ..backend import Backend, BackendUnavailable
+from .. import building, releases, writing
+from ..backend import Address, Backend, BackendUnavailable
 from ..cluster import Cluster
 from ..images import recipe
 from ..state import State
 from . import ssh
 from .backend import NAME, DockerBackend, Place
-from .host import PYTHON, ContainerHost, hostname_of
+from .host import CLIENT_PORT, PYTHON, ContainerHost, hostname_of
 from .molecule_config import LOGIN_SCRIPT, options_of
 from .ownership import LAB, lab_labels, project_folder, remove_labelled
 from .preflight import engine_with, require_connection_plugin
 
-STATE_OPTIONS = frozenset(field.name for field in dataclasses.fields(State)) - {"names"} | {"flags"}
+STATE_OPTIONS = frozenset(field.name for field in dataclasses.fields(State)) - {"names"} | {"flags", "unreachable"}
 OPTIONS = frozenset({"capabilities", "cluster", "has_etcd", "kind", "releases", "since", "stock", "version", "writer"})
 MOLECULE_OPTIONS = frozenset({"login_cmd_template", "managed"})
 """The keys of `driver.options` that Molecule itself reads."""
 DATA_PREFIX = "before/"
 DATA_KEYS = 10
+DNS_NAME = re.compile(r"[a-z0-9]+([.-][a-z0-9]+)*", re.IGNORECASE)
 
 
 class WrongScenario(BackendUnavailable):
@@ -116,7 +118,14 @@ class Scenario:
             raise WrongScenario(f"{section}.has_etcd is false; remove {section}.cluster")
         if not self.hosts:
             raise WrongScenario("the scenario has no platforms; list one for each host")
+        if not isinstance(self.unreachable, list) or any(name not in self.hosts for name in self.unreachable):
+            raise WrongScenario(f"{section}.cluster.unreachable must be a list of platforms: {', '.join(self.hosts)}")
         return self
+
+    @property
+    def unreachable(self) -> list[str]:
+        """The hosts that are powered off."""
+        return self.cluster.get("unreachable", [])
 
     @property
     def lab(self) -> str:
@@ -188,12 +197,15 @@ def create(scenario: Scenario) -> None:
     def make_backend(version: str | None, *, partitionable: bool) -> Backend:
         del partitionable  # A lab's hosts can always be cut off, by the scenario's own tasks.
         backends.append(DockerBackend(version, partitionable=True, place=place))
+        # A role may put the hosts' names in its URLs.
+        backends[0].server_names += tuple(filter(DNS_NAME.fullmatch, map(hostname_of, scenario.hosts)))
         return backends[0]
 
     try:
         if scenario.cluster:
+            state = {name: value for name, value in scenario.cluster.items() if name != "unreachable"}
             cluster = Cluster(
-                **{"timing": "default", **scenario.cluster},
+                **{"timing": "default", **state},
                 names=scenario.hosts,
                 version=scenario.version,
                 backend=make_backend,
@@ -208,6 +220,7 @@ def create(scenario: Scenario) -> None:
             _remove_module_cache(backends[0])
         if uses_ssh:
             reach_over_ssh(scenario, backends[0], lab_inventory)
+        _power_off(scenario, backends[0], lab_inventory)
     except BaseException:
         ssh.close(scenario.files)
         for backend in backends:
@@ -224,6 +237,13 @@ def _require_platforms(scenario: Scenario, state: State) -> None:
     members = state.voters + state.learners + state.unstarted_learners
     if members > len(scenario.hosts):
         raise WrongScenario(f"the cluster has {members} members, and only {len(scenario.hosts)} platforms are named")
+
+
+def _power_off(scenario: Scenario, backend: DockerBackend, described: Mapping[str, Any]) -> None:
+    for name in scenario.unreachable:
+        backend.hosts[name].power_off()
+        # With pipelining, Docker's connection plugin would report a failed module instead of an unreachable host.
+        described["all"]["hosts"][name]["ansible_pipelining"] = False
 
 
 def _write_login_script(scenario: Scenario, backend: DockerBackend) -> None:
@@ -271,6 +291,11 @@ def finish(scenario: Scenario, cluster: Cluster, backend: DockerBackend) -> dict
             list(pool.map(ContainerHost.install_unit, unstarted))
     for future in environment_futures:
         future.result()
+    for name in scenario.unreachable:
+        cluster[name].kill()
+    if scenario.unreachable:
+        building.wait_settled_leadership(cluster)
+    _install_etcdctl_defaults(cluster, backend)
     client_urls = {name: host.advertised_client.url(cluster.scheme) for name, host in backend.hosts.items()}
     endpoints = [client_urls[member.name] for member in cluster.members if member.was_started]
     connection = {**cluster.connection, "endpoints": endpoints}
@@ -279,6 +304,8 @@ def finish(scenario: Scenario, cluster: Cluster, backend: DockerBackend) -> dict
             "etcd_peer_url": member.peer_url,
             "etcd_client_url": client_urls[member.name],
             "etcd_wanted": {"name": member.name, "peer_urls": [member.peer_url]},
+            "etcd_data_dir": str(member.data_dir),
+            **_tls_files(cluster),
         }
         for member in cluster.members
     }
@@ -290,10 +317,26 @@ def finish(scenario: Scenario, cluster: Cluster, backend: DockerBackend) -> dict
     return inventory(backend, host_variables, shared_variables)
 
 
+def _tls_files(cluster: Cluster) -> dict[str, str]:
+    """Returns the variables for the files with which a member serves clients and peers, if the cluster has TLS."""
+    files = cluster.client_certificates
+    if files is None:
+        return {}
+    return {"etcd_ca_file": str(files.ca), "etcd_cert_file": str(files.server), "etcd_key_file": str(files.server_key)}
+
+
+def _install_etcdctl_defaults(cluster: Cluster, backend: DockerBackend) -> None:
+    # Running members come first, because each host that does not answer delays etcdctl.
+    hosts = [backend.hosts[member.name] for member in sorted(cluster.members, key=lambda member: not member.is_running)]
+    urls = {host: Address(host.address, CLIENT_PORT).url(cluster.scheme) for host in hosts}
+    for host, own in urls.items():
+        others = [url for url in urls.values() if url != own]
+        host.install_etcdctl_defaults(own, others, _etcdctl_credentials(cluster.connection))
+
+
 def write_data(cluster: Cluster) -> dict[str, str]:
     """Writes keys that must survive the scenario. Writes none if there is no quorum."""
-    state = cluster.state
-    if state.size - state.killed <= state.voters // 2:
+    if not any(map(cluster.has_quorum_around, cluster.live)):
         return {}
     data = {f"{DATA_PREFIX}{number}": f"written before the scenario, {number}" for number in range(DATA_KEYS)}
     for key, value in data.items():
@@ -303,7 +346,11 @@ def write_data(cluster: Cluster) -> dict[str, str]:
 
 def etcdctl_environment(connection: Mapping[str, Any]) -> dict[str, str]:
     """Returns the etcdctl variables for reaching the initial members from any host."""
-    variables = {"ETCDCTL_ENDPOINTS": ",".join(connection["endpoints"])}
+    return {"ETCDCTL_ENDPOINTS": ",".join(connection["endpoints"]), **_etcdctl_credentials(connection)}
+
+
+def _etcdctl_credentials(connection: Mapping[str, Any]) -> dict[str, str]:
+    variables = {}
     for option, variable in {"ca_cert": "CACERT", "client_cert": "CERT", "client_key": "KEY"}.items():
         if option in connection:
             variables[f"ETCDCTL_{variable}"] = connection[option]
