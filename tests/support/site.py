@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -22,7 +22,7 @@ import yaml
 from etcd_testbed.docker import lab
 from etcd_testbed.docker.engine import connect
 from etcd_testbed.docker.lab import Scenario
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.ansible_playbook import PlaybookBroken, PlaybookRun, TaskEnded
 from tests.support.commands import printed_by
 
 VARIABLES = {
@@ -163,6 +163,15 @@ class Site:
     def play(self, playbook: str | Path, *options: str, **variables: Any) -> list[TaskEnded]:
         """Runs a playbook that must succeed."""
         return self.run(playbook, *options, exit_code=0, **variables)
+
+    def printed(self, playbook: str | Path, *options: str, **variables: Any) -> str:
+        """Returns what a playbook prints with Ansible's default callback, the only one that shortens failures."""
+        environment = {**self.environment, "ANSIBLE_STDOUT_CALLBACK": "default"}
+        run = PlaybookRun(self.arguments(playbook, *options, **variables), self.folder, environment)
+        # Without the JSON callback, a failed run has no events.
+        with suppress(PlaybookBroken):
+            list(run)
+        return "".join(run.text)
 
     def play_tasks(self, host: str, *tasks: dict[str, Any]) -> list[TaskEnded]:
         return self.play(self.write_play(hosts=host, tasks=tasks))

@@ -9,10 +9,13 @@ import typing as t
 
 from ..refusals.advice import PLAYBOOK, wording
 from .failed_result import cause_in, kind_of, standard_message
-from .lines import labeled_lines, wrap
+from .lines import indentation_of, labeled_lines, wrap
 
 Result = t.Mapping[str, t.Any]
 
+# Without -vvv, Ansible prints no `diff` of a failed task, but registers it.
+_UNPRINTED = "diff"
+_WHOLE = "whole_result"
 # Ansible puts a prefix of this length before the first line.
 _PREFIX = " " * len("[ERROR]: Task failed: ")
 
@@ -41,12 +44,8 @@ def _wrap_message(text: str) -> str:
     first_line, *later_lines = text.split("\n")
     wrapped = wrap(first_line, _PREFIX)
     for line in later_lines:
-        wrapped += wrap(line, rest=_indentation_of(line))
+        wrapped += wrap(line, rest=indentation_of(line)) or [""]
     return "\n".join(wrapped).lstrip()
-
-
-def _indentation_of(line: str) -> str:
-    return line[: len(line) - len(line.lstrip())]
 
 
 def _quorum_lines(quorum: Result | None) -> list[str]:
@@ -56,8 +55,18 @@ def _quorum_lines(quorum: Result | None) -> list[str]:
 
 
 def brief_result(result: Result) -> dict[str, t.Any]:
-    """Returns a short form of a failed result whose full text was already shown: the cause, without the next step."""
+    """Returns a failed result of which Ansible prints only the cause, because its full text was already shown."""
     cause = str(result.get("msg", "")) if _has_own_message(result) else cause_in(result)
     codes = {kind: {"code": result[kind]["code"]} for kind in ("refusal", "error") if result.get(kind)}
     kept = {name: result[name] for name in ("changed", "ran_on", "warnings", "deprecations") if name in result}
-    return {"failed": True, "msg": cause.partition("\n")[0], **codes, **kept}
+    # Ansible has its own types for these, which are valid only at the top of a result.
+    whole = {name: value for name, value in result.items() if name not in ("exception", "warnings", "deprecations")}
+    return {"failed": True, "msg": cause.partition("\n")[0], **codes, **kept, _UNPRINTED: {_WHOLE: whole}}
+
+
+def whole_result(registered: dict[str, t.Any]) -> dict[str, t.Any]:
+    """Returns a registered result as its task has produced it, also if it is a `brief_result`."""
+    unprinted = registered.get(_UNPRINTED)
+    if isinstance(unprinted, dict) and _WHOLE in unprinted:
+        return {**registered, **unprinted[_WHOLE]}
+    return registered

@@ -22,11 +22,17 @@ def wrap(text: str, first: str = "", rest: str = "") -> list[str]:
     """
     if _TABLE_ROW.match(text):
         return [first + text]
-    glued = _COMMAND.sub(lambda command: command[0].replace(" ", _UNBREAKABLE_SPACE), text)
+    glued = _COMMAND.sub(lambda command: command[0].replace(" ", _UNBREAKABLE_SPACE), text.lstrip())
+    # textwrap would drop the indentation before a word that does not fit.
+    first += indentation_of(text)
     lines = textwrap.wrap(
         glued, WIDTH, initial_indent=first, subsequent_indent=rest, break_long_words=False, break_on_hyphens=False
     )
     return [line.replace(_UNBREAKABLE_SPACE, " ") for line in lines]
+
+
+def indentation_of(line: str) -> str:
+    return line[: len(line) - len(line.lstrip())]
 
 
 def labeled_lines(sections: t.Mapping[str, t.Sequence[str]]) -> list[str]:

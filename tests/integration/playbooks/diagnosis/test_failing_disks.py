@@ -97,6 +97,9 @@ def test_a_file_system_that_has_shut_down(site):
     """etcd exits when it next looks for WAL files to purge, which may be at any point of this test."""
     site.disks["n3"].shut_down()
     assert first_failure(site, "check", exit_code=2) == ("disk_error", "n3")
+    for playbook in ("status", "check"):
+        printed = site.printed(playbook)
+        assert (printed.count("[disk_error]"), "whole_result" in printed) == (1, False), printed
     before = site.pids
     assert codes(site.failures("restart")) == {"disk_error"}
     assert {**site.pids, "n3": ""} == {**before, "n3": ""}

@@ -10,6 +10,7 @@ import typing as t
 from functools import cached_property
 
 from ...options.play_hosts import PlayHosts, play_hosts_of
+from ...output.failure_text import whole_result
 from ...records.certificates import Ca, HostCertificatesData, Issued
 from ...records.clients import Update
 from ...records.cluster import (
@@ -241,8 +242,10 @@ class Run:
         """Returns an internal variable of the role, or None. A `shared` variable is read from the task's host."""
         variables = self._variables if shared else self._own
         value = variables.get(PREFIX + name)
-        if value is None or isinstance(value, dict):
-            return value
+        if value is None:
+            return None
+        if isinstance(value, dict):
+            return whole_result(value)
         # Within a loop, the variable that the task registers may be an expression for the previous item's result.
         return self._evaluate(value)
 
@@ -410,7 +413,7 @@ def _results_by_host(loop: Data | None) -> dict[str, Data]:
     """Returns the results of a loop over the hosts outside --limit by host, or {} if the loop has not run."""
     if not loop:
         return {}
-    return {result[EXCLUDED_HOST]: result for result in loop["results"]}
+    return {result[EXCLUDED_HOST]: whole_result(result) for result in loop["results"]}
 
 
 def _role_id(options: t.Mapping[str, t.Any] | None) -> str | None:

@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failur
     with_diagnosis,
     with_rollback_finding,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import failure_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import brief_result, failure_text
 
 from tests.support.next_steps import arguments_in
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, IN_USE, NO_RESPONSE, Incident
@@ -52,7 +52,9 @@ def test_cause_of_a_rollback_is_in_its_error():
 
 
 @pytest.mark.parametrize(("code", "expected"), [("disk_error", "disk_error"), ("path_unusable", "inspection_failed")])
-def test_a_failed_disk_is_the_cause_of_a_failed_inspection(code, expected):
+@pytest.mark.parametrize("registered", [dict, brief_result])
+def test_a_failed_disk_is_the_cause_of_a_failed_inspection(code, expected, registered):
     incident = Incident().silent("h3").failed("h3")
-    incident.of["h3"]["observed"]["refusal"] = {"code": code, "message": "EIO", "next_step": "Repair it."}
+    refusal = {"code": code, "message": "EIO", "next_step": "Repair it."}
+    incident.of["h3"]["observed"] = registered({**incident.of["h3"]["observed"], "refusal": refusal})
     assert [(finding["code"], finding["member"]) for finding in incident.findings()][:1] == [(expected, "n3")]

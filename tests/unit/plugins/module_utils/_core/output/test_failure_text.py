@@ -7,7 +7,11 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.controller import missing_group_refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import brief_result, failure_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import (
+    brief_result,
+    failure_text,
+    whole_result,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.lines import table
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
@@ -47,9 +51,26 @@ def test_the_rows_of_a_table_stay_whole():
     assert failure_text({"msg": "\n".join(["The members are:", *rows])}).splitlines()[1:] == rows
 
 
+def test_a_report_keeps_its_paragraphs_and_its_indentation():
+    report = f"Attention.\n\n! n1 is down.\n  Evidence: at\n            {URL}/and/a/long/path"
+    assert failure_text({"msg": report}) == report
+
+
+@pytest.mark.parametrize("fields", [REFUSED, {"msg": "first\nsecond", "findings": [{"code": "alarm"}]}])
+def test_later_tasks_read_the_whole_failure(fields):
+    result = {"failed": True, **fields}
+    restored = whole_result(brief_result(result))
+    assert {name: restored[name] for name in result} == result
+
+
+@pytest.mark.parametrize("result", [{}, {"diff": {"prepared": "plan"}}, {"diff": [{"before": "", "after": "a"}]}])
+def test_other_results_are_read_as_they_are(result):
+    assert whole_result(result) is result
+
+
 def test_the_brief_result_keeps_the_code_and_the_warnings():
     brief = brief_result({**REFUSED, "changed": True, "warnings": ["w"], "members": []})
-    del brief["msg"]
+    del brief["msg"], brief["diff"]
     assert brief == {"failed": True, "changed": True, "warnings": ["w"], "refusal": {"code": "would_lose_quorum"}}
 
 
