@@ -56,8 +56,8 @@ def read_cas(
 
 def _describe_supplied_cas(bundles: Bundles) -> CaInfo:
     certificates = {
-        "ca": _normalize_bundle("bundles.ca", bundles["ca"].encode("utf-8", "ignore")),
-        "peer-ca": _normalize_bundle("bundles.peer_ca", bundles["peer_ca"].encode("utf-8", "ignore")),
+        "ca": _normalize_bundle("etcd_cluster_ca_cert", bundles["ca"].encode("utf-8", "ignore")),
+        "peer-ca": _normalize_bundle("etcd_cluster_peer_ca_cert", bundles["peer_ca"].encode("utf-8", "ignore")),
     }
     return _without_directory(given_cas(certificates), certificates)
 

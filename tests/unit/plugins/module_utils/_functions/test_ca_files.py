@@ -183,3 +183,10 @@ def test_the_controller_imports_the_functions_without_cryptography():
     imports = ", ".join(f"module_utils._functions.{name}" for name in names)
     program = f"import sys, {imports}; assert not {{'cryptography', 'ansible'}} & set(sys.modules)"
     subprocess.run([sys.executable, "-c", program], cwd=ROOT / "plugins", check=True)
+
+
+@pytest.mark.parametrize("name", ["ca", "peer_ca"])
+def test_an_unusable_given_bundle_is_named_by_its_variable(name):
+    good = (STORED / "ca.crt").read_text()
+    result = call_function(read_cas, bundles={"ca": good, "peer_ca": good, name: good[:200]})
+    assert result["msg"].startswith(f"etcd_cluster_{name}_cert ")
