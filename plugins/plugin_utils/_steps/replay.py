@@ -11,7 +11,7 @@ from ...module_utils._core.backup.point_in_time import END, Choice
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import deletions, earlier_restores, later_states, replay, restoration, revision
-from ...module_utils._core.role.data.new_origin import replayed_time
+from ...module_utils._core.role.data.new_origin import replayed_time, replayed_time_text
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.hosts import STAGED
 from ...module_utils._formats.raft.bootstrap_files import BUMP
@@ -145,6 +145,7 @@ def _find_replayed_snapshot(step: Step, sha256: str, cluster_id: str) -> Result:
         description = restore_source.describe_on_host(step, file, step.run.snapshot["snapshot"]["path"], required=False)
         if description and description["snapshot"]["sha256"] == sha256:
             description["current_at"] = step.run.snapshot_contents["current_at"]
+            description["time"] = f"entry {description['raft_index']}"
             return _replay_result(step.run, description, notes="", verification="")
     return step.refuse(earlier_restores.lost_result_refusal(cluster_id))
 
@@ -155,6 +156,7 @@ def _replay_wal(step: Step, choice: Choice, listing: str) -> Result:
     used_wal, file, result = wal.replay(step, choice)
     description = restore_source.description_of(step, result, file, run.snapshot["snapshot"]["path"])
     description["current_at"] = replayed_time(run, choice, used_wal)
+    description["time"] = replayed_time_text(run, choice, description["current_at"])
     step.require(earlier_restores.check_unrecorded(run, used_wal, description["snapshot"]["revision"], BUMP))
     verification = replay.verification_text(run, choice.last_index, result["verified_index"])
     return _replay_result(
@@ -182,7 +184,6 @@ def _replay_result(run: Run, replayed: Result, notes: str, verification: str) ->
             "taken_at": taken_at,
             "is_stale": is_stale,
         },
-        "time": f"entry {replayed['raft_index']}",
         "notes": notes,
         "host": run.source["host"],
         "is_encrypted": run.source["is_encrypted"],

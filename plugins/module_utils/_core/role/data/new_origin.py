@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+from ...archive.target import target_time
 from ...backup.origin import Origin, parse_origin
 from ...backup.point_in_time import END, Candidate, Choice
 from ...records.disposal import Disposal
+from ...state.times import utc_text
 from ..run.state import Run
 from .later_states import replaced_clusters
 
@@ -36,6 +38,23 @@ def replayed_time(run: Run, choice: Choice, used: Candidate) -> float:
     if run.options["restore_until"] == END:
         times.append(used.log["modified"])
     return max(times)
+
+
+def replayed_time_text(run: Run, choice: Choice, current_at: float) -> str:
+    """Returns the time at which a replay's data ends, or else its last entry with a time before or after that."""
+    until = run.options["restore_until"]
+    archive = choice.bundle["archive"] if choice.bundle else None
+    target = target_time(until)
+    entry = f"entry {choice.last_index}"
+    if target is not None:
+        return f"{entry}, before {utc_text(target)}"
+    if archive and archive["count"] and archive["last_index"] == choice.last_index:
+        return utc_text(int(archive["ends_at"]))
+    if not current_at:
+        return entry
+    # A member's WAL has only the time of its last write.
+    time = utc_text(int(current_at))
+    return time if until == END else f"{entry}, after {time}"
 
 
 def survivor_time(survivor: Run) -> float:

@@ -185,6 +185,12 @@ def _restore_notes(run: Run) -> Notes:
         f"The cluster {restored['cluster_id']} was restored from {source}, which ends at revision "
         f"{restored['snapshot_revision']}."
     )
+    time = run.snapshot_contents["time"]
+    if replay or run.snapshot_contents["current_at"]:
+        yield _change(f"Its data ends at {time}.")
+    else:
+        # The snapshot may be a copy of an older file, or from a member that was cut off.
+        yield _change(f"Its data ends at an unknown time. The snapshot is dated {time}.")
     if replay and replay["verification"]:
         yield _change(replay["verification"])
     if replay:

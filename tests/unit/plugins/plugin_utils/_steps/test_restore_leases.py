@@ -10,8 +10,11 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.leases import ABOVE_EVERY_TTL
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.point_in_time import NO_LOG, Candidate, Choice
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.new_origin import replayed_time
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import unix_time
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.new_origin import (
+    replayed_time,
+    replayed_time_text,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import unix_time, utc_text
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import plan
 
@@ -98,7 +101,8 @@ def test_a_backup_has_the_time_in_its_record_or_name_but_never_that_of_its_file(
 def test_only_a_replay_to_the_end_has_the_time_of_the_wal(until, expected):
     run = replaying(until, modified=9000)
     run.shared["snapshot"]["current_at"] = 1000
-    assert apply(run).result["current_at"] == expected
+    result = apply(run).result
+    assert (result["current_at"], result["time"].endswith(utc_text(expected))) == (expected, True)
 
 
 @pytest.mark.parametrize(("archived_at", "expected"), [(2000, 2000), (0, 1000)])
@@ -108,6 +112,22 @@ def test_a_replay_of_increments_has_their_time_or_that_of_the_backup(archived_at
     archive = Candidate("h1", NO_LOG, 15)
     choice = Choice(15, [archive], [], {"archive": {**ARCHIVE, "current_at": archived_at}, "file": "", "copies": []})
     assert replayed_time(run.context(), choice, archive) == expected
+
+
+@pytest.mark.parametrize(
+    ("until", "last_index", "current_at", "expected"),
+    [
+        ("end", 15, 10, "1970-01-01T00:00:20Z"),
+        ("end", 18, 30.5, "1970-01-01T00:00:30Z"),
+        ("14", 14, 10, "entry 14, after 1970-01-01T00:00:10Z"),
+        ("14", 14, 0, "entry 14"),
+        ("1970-01-01T01:00:15+01:00", 14, 10, "entry 14, before 1970-01-01T00:00:15Z"),
+    ],
+)
+def test_a_replay_says_when_its_data_ends(until, last_index, current_at, expected):
+    archive = {**ARCHIVE, "count": 2, "last_index": 15, "ends_at": 20.5}
+    choice = Choice(last_index, [], [], {"archive": archive, "file": "", "copies": []})
+    assert replayed_time_text(replaying(until).context(), choice, current_at) == expected
 
 
 @pytest.mark.parametrize(("suffix", "expected"), [("", 9000), ("-before-restore", 0)])

@@ -107,6 +107,8 @@ class Run:
                 "replay": None,
                 "root_login": "current",
                 "database_size": 968,
+                "current_at": 60,
+                "time": "1970-01-01T00:01:00Z",
             }
         self.of = {host: _host(number, entry_point, check_mode, options) for number, host in enumerate(HOSTS, 1)}
         self.variables = {"groups": {"etcd": list(HOSTS)}, "ansible_play_hosts_all": list(HOSTS)}

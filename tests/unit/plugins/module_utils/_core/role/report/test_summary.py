@@ -146,6 +146,15 @@ def test_restore():
     assert "quorum.etcd.maintain" in text(run, restored=RESTORED, snapshot={**source, "database_size": 2**31})
 
 
+@pytest.mark.parametrize("current_at", [0, 60])
+def test_a_restore_says_when_its_data_ends(current_at):
+    run = Run("restore", restore_from="/old.db")
+    run.plan["restore"] = ["n1"]
+    run.shared["snapshot"]["current_at"] = current_at
+    found = text(run, restored=RESTORED)
+    assert ("1970-01-01T00:01:00Z" in found, "unknown time" in found) == (True, not current_at)
+
+
 @pytest.mark.parametrize("unreachable", [[], ["h3"]])
 def test_a_recovery_names_the_hosts_that_it_could_not_stop(unreachable):
     found = text(
