@@ -69,7 +69,7 @@
         code: 2
         arguments: [-e, bundles=new, -e, leaves=new, -e, etcd_cluster_renew_before_days=400000]
         changes: false
-        says: "FAILURE: A CA in ca.crt on etcd1, etcd2, etcd3 expires in "
+        says: "! A CA in ca.crt on etcd1, etcd2, etcd3 expires in "
 
 - name: Verify that the certificates are unchanged
   ansible.builtin.import_playbook: ../shared/unchanged.yml

@@ -112,11 +112,10 @@ def cluster_findings(
         raise AnsibleFilterError(
             f"cluster_findings received invalid input ({error}). Pass the result of quorum.etcd.etcd_cluster_info."
         ) from error
-    return {
-        "failures": [finding.text(context) for finding in findings if finding.severity == FAILURE],
-        "warnings": [finding.text(context) for finding in findings if finding.severity == WARNING],
-        "text": check_text(observation, findings),
-    }
+    messages: dict[str, list[str]] = {FAILURE: [], WARNING: []}
+    for finding in findings:
+        messages[finding.severity].append(" ".join((finding.text(context), *finding.evidence)))
+    return {"failures": messages[FAILURE], "warnings": messages[WARNING], "text": check_text(observation, findings)}
 
 
 class FilterModule:

@@ -11,7 +11,7 @@ from ansible.errors import AnsibleFilterError
 
 from ..module_utils._core.backup.backups import HostBackups, backups_on, newest_of_cluster
 from ..module_utils._core.diagnosis.observation import Observation, Result
-from ..module_utils._core.state.finding import Finding
+from ..module_utils._core.state.finding import OTHER, Finding
 from ..module_utils._core.state.peer_urls import addresses
 from ..module_utils._operations.backup.catalog import build_listing
 from ..module_utils._operations.host.job_status import controller_backups
@@ -30,7 +30,7 @@ def all_backups(hosts: t.Sequence[Result], backup_dir: str) -> list[HostBackups]
 
 def from_result(cluster: Result, backup_dir: str, messages: t.Iterable[str], **fields: t.Any) -> Observation:
     """Returns the observation for a result of etcd_cluster_info. Each message becomes a finding."""
-    others = [Finding("other", message) for message in messages]
+    others = [Finding(OTHER, message) for message in messages]
     return Observation(cluster, backups=all_backups((), backup_dir), others=others, **fields)
 
 

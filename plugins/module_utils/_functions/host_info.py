@@ -181,7 +181,7 @@ def describe_host(
             "contents": {path: read_text_if_exists(path) for path in read},
             "certificates": [_certificate_data(required) for required in certificates],
             "backups": _backup_job_status(backup_timer, backup_dir) if backup_timer else None,
-            "jobs": {job["name"]: _job_status_with_unit(job["timer"], job["directory"]) for job in jobs},
+            "jobs": {job["name"]: _job_status(job["timer"], job["directory"]) for job in jobs},
             "expiring": _expiring_certificates(name, expiry_files, expires_within_days),
             "evidence": _diagnostic_evidence(evidence, member, etcd, sources, release, began) if evidence else None,
             # Last, because a write that hangs can block later reads.
@@ -194,11 +194,15 @@ def _blaming_broken_disks(member: _Member) -> t.Iterator[None]:
     """Replaces an OSError with a refusal if one of the member's disks is broken."""
     try:
         yield
-    except OSError:
-        # Only a failure needs it.
-        from .host_info_failure import fail_if_disk_is_broken  # pylint: disable=import-outside-toplevel
+    except OSError as error:
+        # Only a failure needs them.
+        from .._core.diagnosis.disks import disk_faults  # pylint: disable=import-outside-toplevel
+        from .._core.refusals.start import refuse_failures  # pylint: disable=import-outside-toplevel
 
-        fail_if_disk_is_broken(member.name, member.data_dir, member.wal_dir)
+        faults = disk_faults(member.name, find_and_test_disks(member.data_dir, member.wal_dir))
+        refusal = refuse_failures(faults, accept=(), effect="the member's files cannot be read")
+        if refusal:
+            raise Refused(refusal) from error
         raise
 
 
@@ -378,19 +382,12 @@ def _backup_job_status(timer: str, directory: str) -> Timer | None:
     return t.cast("Timer | None", status)
 
 
-def _job_status_with_unit(timer: str, directory: str) -> Result | None:
-    """Returns the status and unit name of a scheduled job, or None if its timer file does not exist."""
-    status = _job_status(timer, directory)
-    if not status:
-        return None
-    return {**status, "unit": os.path.basename(timer).rpartition(".")[0]}
-
-
 def _job_status(timer: str, directory: str, owner: t.Sequence[str] = ()) -> Result | None:
-    """Returns the state of a systemd timer and the result of its last run, or None if its file does not exist."""
+    """Returns the state of a timer, its unit and the result of its last run, or None if its file does not exist."""
     if not os.path.exists(timer):
         return None
     # Only hosts with a timer need it.
     from .._operations.host.job_status import find_schedule  # pylint: disable=import-outside-toplevel
 
-    return find_schedule(run_in_task, timer, directory, owner=owner)
+    unit = os.path.basename(timer).rpartition(".")[0]
+    return {**find_schedule(run_in_task, timer, directory, owner=owner), "unit": unit}

@@ -12,7 +12,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_findings, backups_on
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backup_problems, backups_on
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import host_lease
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import STAGING_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import (
@@ -187,8 +187,8 @@ def test_check_reports_an_unusable_last_run(snapshot, tmp_path, fields, code):
     path = snapshot.with_name("last_run.json")
     update(path, **fields)
     found = find_schedule(lambda _: (1, "", ""), "etcd-backup.timer", str(path.parent), f"{tmp_path}/stamp-{{}}")
-    (problem,) = backup_findings(backups_on({"backups": found, "host": {"name": "n1", "running": True}}))
-    assert_reported(problem.message, code, path)
+    (problem,) = backup_problems(*backups_on({"backups": found, "host": {"name": "n1", "running": True}}))
+    assert_reported(problem.evidence, code, path)
 
 
 @both_codes

@@ -12,7 +12,6 @@ from ..output.lines import wrap
 from ..refusals.advice import wording
 from ..refusals.refusal import VERSION_UNSUPPORTED, Refusal, as_sentence
 from ..service.jobs import ARCHIVE
-from ..state.finding import Finding
 from ..state.times import utc_text
 
 # The state of the archive's timer, with the fields of its status file.
@@ -38,24 +37,6 @@ def is_behind(status: Status, now: float) -> bool:
     # A time in the future is from before a step of the clock, and is replaced by the next run.
     age = abs(now - complete_until(status))
     return bool(age > _LATE_INTERVALS * status["interval"] + _GRACE_SECONDS)
-
-
-def archive_finding(member: str, status: Status) -> Finding | None:
-    """Returns the problem of a running member's WAL archive, or None if it has none."""
-    next_step = f"Fix the cause, and run systemctl start {status['unit']} on its host."
-    cause = status.get("offsite_error") or status["error"] or status.get("skipped") or ""
-    if status.get("gap"):
-        message = f"The WAL archive on {member} has a gap, and needs a new backup: {status['gap']}. {cause}"
-        return Finding("archive_gap", message.strip(), next_step, member)
-    if status.get("behind") and status["active"]:
-        end = utc_text(complete_until(status)) if complete_until(status) else "its start"
-        cause = cause or f"See journalctl --unit {status['unit']}."
-        message = f"The WAL archive on {member} may lack the writes since {end}. {cause}"
-        return Finding("archive_behind", message, next_step, member)
-    if status.get("offsite_error"):
-        message = f"The last off-site copy of the WAL archive on {member} failed: {cause}"
-        return Finding("offsite_failed", message, next_step, member)
-    return None
 
 
 def series_version(status: Status, newest: t.Mapping[str, t.Any]) -> str:

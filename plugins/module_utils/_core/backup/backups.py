@@ -10,14 +10,15 @@ import typing as t
 from ..output.lines import wrap
 from ..records.snapshots import ListedBackup
 from ..refusals import terms
-from ..refusals.advice import advise
-from ..state.finding import Finding
+from ..refusals.advice import Text, advise
+from ..state.job_problems import OFFSITE_FAILED, JobProblem
 from ..state.peer_urls import addresses
 from ..state.sizes import size_text
 
 _MIB = 1024 * 1024
 _MIN_BACKUP_SECONDS = 3600
 _MIN_OFFSITE_SECONDS = 600
+_REPEAT_ON_CONTROLLER = advise("Resolve the cause, and run {}.", terms.playbook("backup"))
 
 
 def backup_seconds(size: int) -> int:
@@ -34,7 +35,8 @@ class HostBackups(t.NamedTuple):
     """A host's backup status. `is_on` means that the timer is active, and `is_late` that a backup is overdue.
 
     `taken_at` (such as 2026-12-18T03:02:11Z) and `size` (bytes) describe the newest backup, if there is one, as do
-    `path`, `cluster_id` and `raft_index`. With `is_unreadable`, `error` is about the status file.
+    `path`, `cluster_id` and `raft_index`. With `is_unreadable`, `error` is about the status file. The
+    controller has no `unit`.
     """
 
     host: str
@@ -52,6 +54,7 @@ class HostBackups(t.NamedTuple):
     cluster_id: str | None = None
     raft_index: int | None = None
     is_unreadable: bool = False
+    unit: str = ""
 
 
 class WalSpan(t.NamedTuple):
@@ -63,36 +66,33 @@ class WalSpan(t.NamedTuple):
     end: int
 
 
-def backup_findings(hosts: t.Iterable[HostBackups]) -> t.Iterator[Finding]:
-    """Yields the problems of each host's scheduled backups, restore rehearsals and off-site copies."""
-    # A recorded error includes its next step, so its finding needs none.
-    for backups in hosts:
-        yield from _job_findings(backups)
-        if backups.rehearsal_error:
-            message = f"The last restore rehearsal of a backup on {backups.host} failed: {backups.rehearsal_error}"
-            yield Finding("rehearsal_failed", message)
-        if backups.offsite_error:
-            yield Finding(
-                "offsite_failed", f"The last off-site copy from {backups.host} failed: {backups.offsite_error}"
-            )
-        for member in backups.damaged_members:
-            message = f"The last backup on {backups.host} found the database of {member} damaged."
-            yield Finding("data_damaged", message, advise("Run {}.", terms.rebuild(member)), member)
+def backup_problems(backups: HostBackups) -> t.Iterator[JobProblem]:
+    """Yields the problems of a host's scheduled backups, restore rehearsals and off-site copies."""
 
+    def problem(code: str, summary: str, evidence: str = "", next_step: Text = "") -> JobProblem:
+        if backups.unit:
+            return JobProblem(code, summary, backups.host, backups.host, backups.unit, evidence, next_step)
+        return JobProblem(code, summary, backups.host, "", "", evidence, next_step or _REPEAT_ON_CONTROLLER)
 
-def _job_findings(backups: HostBackups) -> t.Iterator[Finding]:
-    """Yields a finding if a host's backup job has failed, has an unknown result, is inactive or is overdue."""
     if backups.is_unreadable:
-        yield Finding("job_failed", f"The result of the last backup on {backups.host} is unknown: {backups.error}")
+        yield problem("job_failed", "The result of the last backup is unknown", backups.error)
     elif backups.error:
-        yield Finding("job_failed", f"The last backup on {backups.host} failed: {backups.error}")
+        yield problem("job_failed", "The last backup failed", backups.error)
     elif not backups.is_on:
-        message = f"The backup timer on {backups.host} is not active."
-        yield Finding("job_inactive", message, "Run the playbook that scheduled it again.", backups.host)
+        step = "Run the playbook that scheduled it again."
+        yield problem("job_inactive", "The backup timer is not active", next_step=step)
     elif backups.is_late:
         newest = f"from {_format_time(backups.taken_at)}" if backups.taken_at else "missing"
-        message = f"A backup on {backups.host} is overdue; the newest is {newest}."
-        yield Finding("job_overdue", message, "Check the backup service's log.", backups.host)
+        yield problem("job_overdue", "A backup is overdue", f"The newest is {newest}. Check the backup service's log.")
+    if backups.rehearsal_error:
+        yield problem("rehearsal_failed", "The last restore rehearsal failed", backups.rehearsal_error)
+    if backups.offsite_error:
+        yield problem(*OFFSITE_FAILED, backups.offsite_error)
+    for member in backups.damaged_members:
+        summary = f"The database of {member} was found damaged by the last backup"
+        yield JobProblem(
+            "data_damaged", summary, backups.host, member, "", "", advise("Run {}.", terms.rebuild(member))
+        )
 
 
 def host_with_newest_backup(hosts: t.Iterable[HostBackups]) -> HostBackups | None:
@@ -200,4 +200,5 @@ def backups_from_status(host: str, status: t.Mapping[str, t.Any]) -> HostBackups
         cluster_id=newest.get("cluster_id"),
         raft_index=newest.get("raft_index"),
         is_unreadable=bool(status.get("unreadable")),
+        unit=status.get("unit", ""),
     )

@@ -7,11 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ..backup.backups import backup_findings
 from ..health import disks
 from ..health.causes import causes_first, is_explained
 from ..health.consistency import DIFFERS
-from ..health.job_findings import job_concerns
+from ..health.job_findings import job_findings
 from ..refusals import refusal as codes
 from ..state.finding import FAILURE, Finding
 from ..state.model import STALLING_DISKS
@@ -124,9 +123,7 @@ def _other_findings(
     reported_as_slow = [finding.member for finding in earlier if finding.code == "slow_disk"]
     findings += _slow_disk_findings(observation, reported_as_slow, has_causes=bool(causes))
     findings += expiring_certificates(observation)
-    for result in observation.results:
-        findings += job_concerns(result)
-    findings += backup_findings(observation.backups)
+    findings += job_findings(observation.results, observation.backups)
     has_expired = any(cause.code == "certificate_expired" for cause in causes) or has_disputed_dates(observation)
     findings += (
         finding for finding in observation.others if not (has_expired and finding.code == "client_certificate_missing")

@@ -1,15 +1,18 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What `check` and the metrics report about the WAL archive, the scheduled maintenance and the metrics export."""
+"""What `check` and the metrics report about the scheduled jobs."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..archive.health import archive_finding
+from ..archive.health import complete_until
+from ..backup.backups import HostBackups, backup_problems
 from ..service.jobs import ARCHIVE, KINDS, METRICS
 from ..state.finding import Finding
+from ..state.job_problems import OFFSITE_FAILED, JobProblem, merged_findings
+from ..state.times import utc_text
 
 Status = t.Mapping[str, t.Any]
 
@@ -23,36 +26,50 @@ def is_overdue(status: Status) -> bool:
     return bool(status["late"] or skipped_for > _LONGEST_SKIP_SECONDS)
 
 
-def job_concerns(host_info: Status) -> t.Iterator[Finding]:
-    """Yields at most one finding for each scheduled job in a result of host_info."""
-    for job, status in host_info.get("jobs", {}).items():
-        if not status:
-            continue
-        if job == ARCHIVE and not host_info["host"]["running"]:
-            # It has nothing to save, and a stopped member is reported separately.
-            continue
-        finding = _job_problem(job, status, host_info["host"])
-        if finding:
-            yield finding
+def job_findings(results: t.Iterable[Status], backups: t.Iterable[HostBackups]) -> t.Iterator[Finding]:
+    """Yields one finding for each problem of the backups and of the other jobs in the results of host_info."""
+    problems: list[JobProblem] = []
+    for host_backups in backups:
+        problems += backup_problems(host_backups)
+    for result in results:
+        for job, status in result.get("jobs", {}).items():
+            # The archive of a stopped member has nothing to save, and the member is reported separately.
+            if status and (job != ARCHIVE or result["host"]["running"]):
+                problems += _job_problems(job, status, result["host"])
+    return merged_findings(problems)
 
 
-def _job_problem(job: str, status: Status, host: t.Mapping[str, t.Any]) -> Finding | None:
-    """Returns the most important problem of a scheduled job on a host, or None if it has none."""
-    member = host["name"]
-    subject = f"{KINDS[job].title} on {member}"
-    repeat = f"To repeat it, run systemctl start {status['unit']} on its host."
-    if job == ARCHIVE:
-        finding = archive_finding(member, status)
-        if finding:
-            return finding
-    if status["error"]:
-        return Finding("job_failed", f"The last {subject} failed: {status['error']}", repeat, member)
+def _job_problems(job: str, status: Status, host: t.Mapping[str, t.Any]) -> t.Iterator[JobProblem]:
+    """Yields the failed off-site copy of a job on a host, and the most important of its other problems."""
+
+    def problem(code: str, summary: str, evidence: str = "", next_step: str = "") -> JobProblem:
+        return JobProblem(code, summary, host["name"], host["name"], status["unit"], evidence, next_step)
+
+    title = KINDS[job].title
+    cause = status["error"] or status.get("skipped") or ""
+    see_log = f"See journalctl --unit {status['unit']}."
+    is_behind = status.get("behind") and status["active"]
+    if status.get("offsite_error"):
+        yield problem(*OFFSITE_FAILED, status["offsite_error"])
+        if is_behind:
+            yield problem(*OFFSITE_FAILED, _missing_writes(status))
+    if status.get("gap"):
+        yield problem(
+            "archive_gap", "The WAL archive has a gap, and needs a new backup", f"{status['gap']}. {cause}".strip()
+        )
+    elif is_behind and (cause or not status.get("offsite_error")):
+        yield problem("archive_behind", "The WAL archive is behind", f"{_missing_writes(status)} {cause or see_log}")
+    elif status["error"]:
+        yield problem("job_failed", f"The last {title} failed", cause)
     # The maintenance timer stops with its member, and a stopped member is reported separately.
-    if not status["active"] and (host["running"] or job == METRICS):
-        return Finding("job_inactive", f"The timer of the {subject} is not active.", "Run its playbook again.", member)
-    if is_overdue(status):
-        cause = f"see journalctl --unit {status['unit']}." if status["late"] else status["skipped"]
-        return Finding("job_overdue", f"The {subject} is overdue: {cause}", repeat, member)
-    if status.get("skipped"):
-        return Finding("job_skipped", f"The last {subject} was skipped: {status['skipped']}", repeat, member)
-    return None
+    elif not status["active"] and (host["running"] or job == METRICS):
+        yield problem("job_inactive", f"The timer of the {title} is not active", next_step="Run its playbook again.")
+    elif is_overdue(status):
+        yield problem("job_overdue", f"The {title} is overdue", see_log if status["late"] else cause)
+    elif cause:
+        yield problem("job_skipped", f"The last {title} was skipped", cause)
+
+
+def _missing_writes(archive: Status) -> str:
+    end = utc_text(complete_until(archive)) if complete_until(archive) else "its start"
+    return f"The WAL archive may lack the writes since {end}."

@@ -13,7 +13,7 @@ from ..backup.backups import backup_summary
 from ..diagnosis.observation import Observation
 from ..refusals import refusal as codes
 from ..refusals.advice import wording
-from ..state.finding import FAILURE, Finding
+from ..state.finding import FAILURE, OTHER, Finding
 from ..state.sizes import size_text
 from .lines import labeled_lines, wrap
 
@@ -40,24 +40,22 @@ def status_text(observation: Observation, findings: t.Sequence[Finding]) -> str:
     state = _cluster_lines(observation, findings)
     backups = backup_summary(observation.backups, observation.wals)
     backups += archive_summary(observation.results, observation.archives, observation.context)
-    problems = []
-    for finding in findings:
-        problems += _finding_lines(finding, observation.context)
-    sections = ["\n".join(lines) for lines in (state, backups, problems) if lines]
-    return "\n\n".join(sections) + "\n"
+    return _paragraphs(state, backups, *(_finding_lines(finding, observation.context) for finding in findings)) + "\n"
 
 
-def check_text(observation: Observation, findings: t.Iterable[Finding]) -> str:
-    """Returns the report of the `check` playbook: each finding with its evidence, and a summary of the backups."""
-    lines = []
-    for finding in findings:
-        lines.append(f"{finding.severity.upper()}: {finding.text(observation.context)}")
-        if finding.evidence:
-            lines.append(f"  {finding.code}: {'; '.join(finding.evidence)}")
-    if not lines:
-        lines.append("All is well.")
-    archive = archive_summary(observation.results, observation.archives, observation.context)
-    return "\n".join([*lines, *backup_summary(observation.backups), *archive])
+def check_text(observation: Observation, findings: t.Sequence[Finding]) -> str:
+    """Returns the report of the `check` playbook: its verdict, the problems, and a summary of the backups."""
+    if any(finding.severity == FAILURE for finding in findings):
+        verdict = "The cluster needs attention."
+    else:
+        verdict = "There are only warnings." if findings else "All is well."
+    backups = backup_summary(observation.backups)
+    backups += archive_summary(observation.results, observation.archives, observation.context)
+    return _paragraphs([verdict], *(_finding_lines(finding, observation.context) for finding in findings), backups)
+
+
+def _paragraphs(*sections: t.Sequence[str]) -> str:
+    return "\n\n".join("\n".join(lines) for lines in sections if lines)
 
 
 def _cluster_lines(observation: Observation, findings: t.Sequence[Finding]) -> list[str]:
@@ -83,11 +81,9 @@ def _finding_lines(finding: Finding, context: str) -> list[str]:
     next_step = wording(finding.next_step, context)
     if next_step:
         sections["  Next"] = [next_step]
-    details = labeled_lines(sections)
-    headline = finding.message
-    if details:
-        headline = f"{finding.message} [{finding.code}]"
-    return [*wrap(headline, "! ", "  "), *details]
+    headline = finding.message if finding.code == OTHER else f"{finding.message} [{finding.code}]"
+    prefix = "! " if finding.severity == FAILURE else "! Warning: "
+    return [*wrap(headline, prefix, "  "), *labeled_lines(sections)]
 
 
 def _summary_lines(cluster: Data) -> list[str]:

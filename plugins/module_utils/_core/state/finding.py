@@ -12,6 +12,8 @@ from ..refusals.advice import MODULE, Text, next_step_in, wording
 
 FAILURE = "failure"
 WARNING = "warning"
+# The code of a message that a user has passed to a filter.
+OTHER = "other"
 _EXPLAINS = "_explains"
 
 # These are transient or may be intended. Any other code is a failure, so that monitoring does not miss a new one.

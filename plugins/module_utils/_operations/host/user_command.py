@@ -42,14 +42,19 @@ def run_user_command(
 
 
 def _masked_tail(output: t.IO[bytes], secrets: t.Iterable[str]) -> str:
-    """Returns the end of a command's output on one line, without the secrets."""
+    """Returns the end of a command's output on one line, without the secrets and without repeated errors."""
     size = output.seek(0, os.SEEK_END)
     output.seek(max(0, size - _MASKED_BYTES))
     data = output.read()
     # One secret may contain another.
     for secret in sorted(secrets, key=len, reverse=True):
         data = data.replace(secret.encode(), _MASK)
-    return " ".join(data[-_OUTPUT_BYTES:].decode("utf-8", "replace").split())
+    # A tool that retries, such as rclone, logs its error for each attempt, after another prefix.
+    last_by_error: dict[bytes, bytes] = {}
+    for line in reversed(data.splitlines()):
+        last_by_error.setdefault(line.rpartition(b": ")[2], line)
+    distinct = b" ".join(reversed(last_by_error.values()))
+    return " ".join(distinct[-_OUTPUT_BYTES:].decode("utf-8", "replace").split())
 
 
 def _run_with_timeout(arguments: t.Sequence[str], output: t.IO[bytes], seconds: float, if_slow: str) -> str:

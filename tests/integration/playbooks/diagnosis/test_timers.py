@@ -14,6 +14,7 @@ import yaml
 from etcd_testbed import waiting
 from etcd_testbed.writer import Writer
 from tests.integration.playbooks.deployment import NAMES, prepared
+from tests.support.findings import failures_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -81,7 +82,7 @@ def test_nothing_happens_during_another_run_or_while_a_member_is_down(site):
     site.shell("n3", "systemctl start etcd")
     site.wait_healthy()
     assert defragmentations(site, began) == []
-    assert [one["code"] for one in site.run("check")[-1].result["findings"]].count("job_skipped") == 3
+    assert [one["code"] for one in site.run("check")[-1].result["findings"]].count("job_skipped") == 1
 
 
 def test_all_timers_at_once_defragment_each_member_once_and_the_leader_last(site):
@@ -128,8 +129,8 @@ def test_a_failed_run_and_a_stopped_timer_are_reported_and_repaired(site):
     assert outcomes(fire(site, ["n2"])) == {"failed"}
     found = metrics(site)
     assert (found["task_failed", "maintain"], found["task_overdue", "maintain"]) == (1, 1)
-    (report,) = site.failures("check")
-    assert re.findall(r"FAILURE: .*? on (n\d)", report["msg"]) == ["n2", "n3"]
+    reported = failures_in(site.run("check", exit_code=2))
+    assert [(one["code"], one["member"]) for one in reported] == [("job_failed", "n2"), ("job_inactive", "n3")]
     assert site.failures("deploy") + site.failures("check") == []
 
 

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._bundle import job_pro
 
 from etcd_testbed import Cluster, releases
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded, playbook_output
-from tests.support.findings import without_machine_warnings
+from tests.support.findings import evidence_of, without_machine_warnings
 
 Play = Callable[..., dict[str, Any]]
 Backup = Callable[..., dict[str, Any]]
@@ -113,9 +113,10 @@ def test_on_demand_results_reach_check_and_status(etcd_cluster, backup, play, tm
         **given,
     )
     assert (failed["refusal"]["code"], failed["removed"]) == ("rehearsal_failed", [])
-    report = play("quorum.etcd.check", "Report whether the cluster needs attention", etcd_cluster)["msg"]
-    assert failed["offsite_error"] in report
-    assert failed["refusal"]["message"] in report
+    report = play("quorum.etcd.check", "Report whether the cluster needs attention", etcd_cluster)
+    evidence = " ".join(map(evidence_of, report["findings"]))
+    assert failed["offsite_error"] in evidence
+    assert failed["refusal"]["message"] in evidence
 
     (tmp_path / "etcd").symlink_to(releases.find(etcd_cluster.version).etcd)
     archive = tmp_path / "copy.gz"
@@ -175,5 +176,5 @@ def test_check_fails_for_a_scheduled_backup_that_failed(etcd_cluster: Cluster, p
     failed = play("quorum.etcd.check", "Report whether the cluster needs attention", etcd_cluster, *given)
     assert len(without_machine_warnings(failed["findings"])) == 1, failed["msg"]
     lines = failed["msg"].splitlines()
-    assert "FAILURE: The last backup on etcd1 failed: There is no room." in lines
+    assert "  Evidence: etcd1: There is no room." in lines
     assert lines[-1] == "The newest backup is from 2026-12-17 03:02 UTC on etcd1, 20.5 MB."

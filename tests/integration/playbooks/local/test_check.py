@@ -60,6 +60,10 @@ def check(tmp_path: Path) -> Check:
     return checked
 
 
+def messages(report: dict[str, Any]) -> str:
+    return " ".join(report["msg"].split())
+
+
 def _lay_out_certificates(cluster: Cluster, pki: Path, peer_ca: Path | None) -> None:
     """As the role does. The CA of the test bed signs for clients and for peers."""
     files = cluster.client_certificates
@@ -85,7 +89,7 @@ def test_a_healthy_cluster_is_well_until_its_certificates_expire_soon(etcd_clust
     findings = without_machine_warnings(report["findings"])
     # Each of the five files once for all hosts.
     assert [finding["code"] for finding in findings] == ["certificate_expires"] * 5, report["msg"]
-    assert report["msg"].count("FAILURE: A CA in ") == 2
+    assert report["msg"].count("! A CA in ") == 2
 
 
 @pytest.mark.skipif("CI" not in os.environ and not shutil.which("ssh"), reason="needs an SSH client")
@@ -97,8 +101,8 @@ def test_all_that_is_wrong_is_listed_in_one_message(etcd_cluster: Cluster, check
     code, report = check(etcd_cluster, {"new": new, "gone": UNREACHABLE})
     assert code == FAILED
     for words in ("One more failure stops all writes", dead.name, "The host gone cannot be reached"):
-        assert words in report["msg"]
-    assert "is not in the inventory group" not in report["msg"]
+        assert words in messages(report)
+    assert "is not in the inventory group" not in messages(report)
 
 
 @pytest.mark.etcd(size=1, tls=True)
@@ -107,7 +111,7 @@ def test_members_that_would_not_trust_each_other_are_found_out(etcd_cluster: Clu
     trustme.CA().cert_pem.write_to_path(tmp_path / "other.crt")
     code, report = check(etcd_cluster, peer_ca=tmp_path / "other.crt")
     assert code == FAILED
-    assert f"{etcd_cluster.members[0].peer_url} serves a certificate that cannot be used" in report["msg"]
+    assert f"{etcd_cluster.members[0].peer_url} serves a certificate that cannot be used" in messages(report)
 
 
 @pytest.mark.etcd(size=3, tls=True, timing="default")
@@ -115,7 +119,7 @@ def test_different_data_fails_unless_the_comparison_is_off(etcd_cluster: Cluster
     wrong = etcd_cluster.followers[0]
     change_a_value(etcd_cluster, wrong)
     code, report = check(etcd_cluster)
-    assert (code, f"{wrong.name} differs" in report["msg"]) == (FAILED, True)
+    assert (code, f"{wrong.name} differs" in messages(report)) == (FAILED, True)
     # The inventory does not name the members' data directories, so `replace` would refuse.
     assert not discards(report["msg"])
     assert check(etcd_cluster, etcd_cluster_check_hashes=False)[0] == WELL

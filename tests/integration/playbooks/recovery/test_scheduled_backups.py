@@ -16,6 +16,7 @@ import pytest
 
 from etcd_testbed import certificates
 from tests.integration.playbooks.deployment import prepared
+from tests.support.findings import evidence_of, failures_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -77,11 +78,21 @@ def test_only_the_failing_host_is_reported_and_authentication_is_on(site):
     assert (failed.host, failed.result["error"]["code"]) == ("n2", "job_failed"), failed
     assert "rclone" in failed.result["msg"]
     assert json.loads(etcdctl(site, "auth status -w json"))["enabled"]
-    (report,) = site.failures("check")
-    assert (report["msg"].count("FAILURE"), "rclone" in report["msg"]) == (1, True), report["msg"]
+    (finding,) = failures_in(site.run("check", exit_code=2))
+    assert (finding["code"], finding["member"], "rclone" in evidence_of(finding)) == ("offsite_failed", "n2", True)
 
     on_n2(site, SERVER)
     assert site.failures("deploy") == []
+
+
+def test_a_destination_that_fails_for_all_hosts_is_printed_once(site):
+    start = "systemctl start etcd-backup"
+    site.on_all(f"sed -i s/8080/8081/ /etc/etcd/rclone.conf; ! {start}")
+    printed = " ".join(site.printed("check").split())
+    site.on_all(f"sed -i s/8081/8080/ /etc/etcd/rclone.conf; {start}")
+    assert [printed.count(words) for words in ("[offsite_failed]", "connection refused")] == [1, 1], printed
+    assert f"{start} on n1, n2, n3" in printed
+    site.play("check")
 
 
 def test_offsite_copy_is_encrypted_and_restores(site, tmp_path):

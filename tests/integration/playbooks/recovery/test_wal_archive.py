@@ -109,7 +109,7 @@ def fail_uploads(site, name):
     site.shell(name, f"touch {BACKUPS}/.broken")
     wait_for(site, name, lambda status: time.time() - status["uploaded_until"] > 6 * INTERVAL)
     reported = findings.failures_in(site.run("check", exit_code=2))
-    assert [(finding["code"], finding["member"]) for finding in reported] == [("archive_behind", name)]
+    assert [(finding["code"], finding["member"]) for finding in reported] == [("offsite_failed", name)]
     assert site.shell(name, "systemctl start etcd-metrics; grep ^quorum_etcd_archive_behind /srv/*.prom").endswith(" 1")
     site.shell(name, f"rm {BACKUPS}/.broken")
 

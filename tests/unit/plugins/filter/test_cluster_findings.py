@@ -32,12 +32,14 @@ def test_failures_are_listed_before_warnings():
         handshakes=[{"changed": False}, {"error": {"message": "https://10.0.0.2:2380 refuses it"}}],
     )
     assert check_text(observation, diagnose(observation).findings) == (
-        "FAILURE: The alarm NOSPACE is on.\n"
-        "FAILURE: n4 is in the inventory group but is not a member. Add it (quorum.etcd.deploy).\n"
-        "FAILURE: https://10.0.0.2:2380 refuses it.\n"
-        "FAILURE: The certificate server.crt on n1 expires in 3 days.\n"
-        "WARNING: m4 is a learner.\n"
-        "WARNING: c9 is a member but is not in the inventory group."
+        "The cluster needs attention.\n\n"
+        "! The alarm NOSPACE is on. [alarm]\n\n"
+        "! n4 is in the inventory group but is not a member. [not_a_member]\n"
+        "  Next: Add it (quorum.etcd.deploy).\n\n"
+        "! https://10.0.0.2:2380 refuses it. [tls_error]\n\n"
+        "! The certificate server.crt on n1 expires in 3 days. [certificate_expires]\n\n"
+        "! Warning: m4 is a learner. [learner_waiting]\n\n"
+        "! Warning: c9 is a member but is not in the inventory group. [member_unlisted]"
     )
     found = cluster_findings(cluster, clients=["web1 has no certificate."])
     assert (len(found["failures"]), len(found["warnings"])) == (3, 2)

@@ -170,7 +170,7 @@ def test_endpoints_are_shown_when_login_is_unavailable():
         "https://10.0.0.2:2379  3.7.3    3.7      RAFT NO LEADER, non_learner failed\n"
         "https://10.0.0.3:2379  3.7.3    3.7      healthy\n"
         "\n"
-        "! Start the stopped members again.\n"
+        "! Start the stopped members again. [no_quorum]\n"
     )
 
 
@@ -203,7 +203,9 @@ def with_hosts(results):
 def test_expiring_certificates_are_listed_below_the_table():
     expiring = {"path": "/etc/etcd/pki/ca.crt", "ca": True, "common_name": "orders ca", "days": 12}
     hosts = [{"host": {"name": name}, "expiring": [expiring]} for name in ("n1", "n2")]
-    assert with_hosts(hosts).endswith("\n\n! The CA orders ca in ca.crt on n1, n2 expires in 12 days.\n")
+    assert with_hosts(hosts).endswith(
+        "\n\n! The CA orders ca in ca.crt on n1, n2 expires in 12 days.\n  [certificate_expires]\n"
+    )
     assert with_hosts([{"host": {"name": "n1"}, "expiring": []}]) == status_table(HEALTHY)
 
 

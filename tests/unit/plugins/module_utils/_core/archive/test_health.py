@@ -9,7 +9,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.health i
     is_behind,
     series_version,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.textfile import HostState, textfile_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
@@ -50,7 +50,8 @@ def test_archive_is_behind_after_three_intervals(uploads, now, expected):
         ({}, []),
         ({"gap": "purged", "error": "No quorum.", "behind": True}, ["archive_gap"]),
         ({"behind": True}, ["archive_behind"]),
-        ({"behind": True, "offsite_error": "cp failed.", "uploaded_until": 0}, ["archive_behind"]),
+        ({"behind": True, "offsite_error": "cp failed.", "uploaded_until": 0}, ["offsite_failed"]),
+        ({"behind": True, "offsite_error": "cp failed.", "error": "No WAL."}, ["offsite_failed", "archive_behind"]),
         ({"offsite_error": "cp failed."}, ["offsite_failed"]),
         ({"error": "The disk is full."}, ["job_failed"]),
         ({"skipped": "No quorum."}, ["job_skipped"]),
@@ -59,7 +60,7 @@ def test_archive_is_behind_after_three_intervals(uploads, now, expected):
     ],
 )
 def test_each_problem_has_one_finding(fields, codes):
-    assert [finding.code for finding in job_concerns(host(**fields))] == codes
+    assert [finding.code for finding in job_findings([host(**fields)], [])] == codes
 
 
 @pytest.mark.parametrize(

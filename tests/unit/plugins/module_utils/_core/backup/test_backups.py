@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import (
     HostBackups,
-    backup_findings,
+    backup_problems,
     backup_seconds,
     backup_summary,
     backups_from_status,
@@ -19,32 +19,26 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups i
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
 
-LATE = "A backup on n1 is overdue; the newest is {}. Check the backup service's log."
 TAKEN, SIZE = "2026-12-18T03:02:11Z", 20_480_032
 NEWEST = {"taken_at": TAKEN, "size": SIZE}
 
 
-def backup_problems(found):
-    return tuple(one.text("playbook") for one in backup_findings(found))
-
-
 @pytest.mark.parametrize(
-    ("found", "said"),
+    ("fields", "code", "evidence"),
     [
-        (HostBackups("n1", taken_at=TAKEN), ()),
-        (HostBackups("n1", error="No room."), ("The last backup on n1 failed: No room.",)),
+        ({"error": "No room."}, "job_failed", "No room."),
         # The cause takes precedence over its effects.
-        (HostBackups("n1", is_on=False, error="No room.", is_late=True), ("The last backup on n1 failed: No room.",)),
-        (
-            HostBackups("n1", is_on=False),
-            ("The backup timer on n1 is not active. Run the playbook that scheduled it again.",),
-        ),
-        (HostBackups("n1", is_late=True, taken_at=TAKEN), (LATE.format("from 2026-12-18 03:02 UTC"),)),
-        (HostBackups("n1", is_late=True), (LATE.format("missing"),)),
+        ({"is_on": False, "error": "No room.", "is_late": True}, "job_failed", "No room."),
+        ({"error": "No JSON.", "is_unreadable": True}, "job_failed", "No JSON."),
+        ({"is_on": False}, "job_inactive", ""),
+        ({"is_late": True, "taken_at": TAKEN}, "job_overdue", "2026-12-18 03:02 UTC"),
+        ({"is_late": True}, "job_overdue", "missing"),
     ],
 )
-def test_missing_backup_is_reported(found, said):
-    assert backup_problems([found, HostBackups("n2")]) == said
+def test_missing_backup_is_reported(fields, code, evidence):
+    (problem,) = backup_problems(HostBackups("n1", unit="etcd-backup", **fields))
+    assert (problem.code, problem.member, evidence in problem.evidence) == (code, "n1", True)
+    assert not list(backup_problems(HostBackups("n1", taken_at=TAKEN)))
 
 
 def test_the_newest_backup_of_all_hosts_is_named():
@@ -86,8 +80,12 @@ def test_sizes_have_four_characters_and_a_unit(number, text):
 
 def test_each_failed_step_is_reported():
     status = {"rehearsal_error": "panic", "offsite_error": "denied", "damaged_members": ["n3"]}
-    problems = backup_problems([backups_from_status("n1", {**told_by_host(), **status})])
-    assert all(word in text for word, text in zip(("panic", "denied", "n3"), problems, strict=True))
+    problems = backup_problems(backups_from_status("n1", {**told_by_host(), **status, "unit": "etcd-backup"}))
+    assert [(problem.code, problem.member, problem.evidence) for problem in problems] == [
+        ("rehearsal_failed", "n1", "panic"),
+        ("offsite_failed", "n1", "denied"),
+        ("data_damaged", "n3", ""),
+    ]
 
 
 def test_summary_names_the_latest_rehearsal():

@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import Instant, Lease
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import defragmentation_steps
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.job_findings import job_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.unattended import (
     check_no_run,
     check_not_corrupt,
@@ -106,7 +106,7 @@ def test_it_waits_for_a_member_and_needs_one_to_spare():
 )
 def test_findings(status, codes):
     host = {"host": {"name": "n1", "running": True}, "jobs": {"maintain": {**GOOD, **status}, "metrics": None}}
-    assert [one.code for one in job_concerns(host)] == codes
+    assert [one.code for one in job_findings([host], [])] == codes
 
 
 def test_the_textfile_has_each_series_once_and_omits_unknown_alarms():

@@ -27,6 +27,13 @@ def test_modules_and_user_commands_find_a_program_outside_of_path(tmp_path, monk
     assert run_user_command(["ctr"], 60, "") is None
 
 
+def test_the_error_of_a_command_that_retries_is_shown_once():
+    attempts = [f"ERROR : Attempt {number}/3 failed: connection refused" for number in (1, 2, 3)]
+    lines = ["No configuration", *attempts, "Failed to copy: connection refused"]
+    error = run_user_command(["sh", "-c", r'printf "%s\n" "$@"; exit 1', "sh", *lines], 60, "")
+    assert error.endswith(": No configuration Failed to copy: connection refused")
+
+
 def test_arguments_are_literal_and_any_output_is_text():
     command = ["sh", "-c", r'echo "$@"; printf "\377" >&2; exit 3', "sh", "$HOME", "~"]
     assert programs.run_program(command) == (3, "$HOME ~\n", "\N{REPLACEMENT CHARACTER}")
