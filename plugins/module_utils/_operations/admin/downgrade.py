@@ -16,7 +16,6 @@ from dataclasses import dataclass
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._core.deploy.storage_version import is_storage_downgraded
-from ..._core.refusals import server
 from ..._core.refusals.preconditions import check_changeable
 from ..._core.refusals.refusal import Refusal
 from ..._core.rollout import downgrade
@@ -124,7 +123,8 @@ class _Run:
             elif self._validate_target(minor, cluster):
                 if self._check_mode:
                     return self._outcome(downgrade.predict_enabled(cluster, minor), (step,))
-                if self._ensure_lock(cluster):
+                # A member that is added concurrently could not start.
+                if self._lock.ensure(self._voter(), cluster, self._waiter):
                     self._request(step, lambda: self._voter().downgrade_enable(format_minor(minor)))
 
     def cancel(self) -> Outcome:
@@ -229,18 +229,6 @@ class _Run:
             raise error
         self._pool.record_result(error.endpoint, error)
         self._clock.sleep(RETRY_DELAY_SECONDS)
-
-    def _ensure_lock(self, cluster: Cluster) -> bool:
-        """Returns whether the membership lock was already held, and otherwise tries to acquire it.
-
-        After False, the caller must observe the cluster again. The lock is needed because a member that is added
-        concurrently could not start.
-        """
-        if self._lock.is_held:
-            return True
-        if not self._lock.acquire(self._voter()):
-            self._waiter.wait_out(server.lock_taken_refusal(cluster, self._lock.may_be_our_own), cluster)
-        return False
 
     # -- observation ---------------------------------------------------------------------------------------------------
 

@@ -17,7 +17,7 @@ from ..._core.health.alarms import KIND_OF
 from ..._core.health.compaction import HELD_BACK, HELD_BACK_CAUSE
 from ..._core.health.space import failed_defragmentation_step
 from ..._core.member.plan import Plan, Verdict
-from ..._core.refusals import server, terms
+from ..._core.refusals import terms
 from ..._core.refusals.advice import Text, advise
 from ..._core.refusals.refusal import Refusal
 from ..._core.state import steps
@@ -146,16 +146,12 @@ class _Run:
         After False, the caller must observe the cluster again. The lock is needed because the cluster can lose quorum
         if two members are defragmented at once.
         """
-        if self._lock is not None and self._lock.is_held:
-            return True
         if self._lock is None:
             largest_db_size = max(status.db_size for status in cluster.statuses)
             self._lock = MembershipLock(
                 self._clock.monotonic, self._pool.connection.request_timeout, largest_db_size / SLOWEST_BYTES_PER_SECOND
             )
-        if not self._lock.acquire(self._voter(cluster)):
-            self._waiter.wait_out(server.lock_taken_refusal(cluster, self._lock.may_be_our_own), cluster)
-        return False
+        return self._lock.ensure(self._voter(cluster), cluster, self._waiter)
 
     def _voter(self, cluster: Cluster) -> Endpoint:
         """Returns the endpoint of the leader or another voting member. With quorum, at least one responds."""

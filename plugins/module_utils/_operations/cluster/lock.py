@@ -14,9 +14,13 @@ import typing as t
 
 from ..._client import errors
 from ..._client.errors import EtcdError
+from ..._core.refusals.advice import Advice
+from ..._core.refusals.server import lock_taken_refusal
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
+    from ..._core.state.model import Cluster
+    from .waiting import Waiter
 
 LEASE_ID = int.from_bytes(b"qrm.etcd", "big")
 
@@ -26,6 +30,11 @@ LEASE_REQUESTS = 3
 _MIN_TTL_SECONDS = 5
 # Fail after this many consecutive grants with a lost response.
 MAX_UNCERTAIN_GRANTS = 3
+# If the lock expires during this many consecutive observations, the cluster is too slow to change safely.
+_MAX_EXPIRIES = 8
+_SLOW_CLUSTER_NEXT_STEP = "Investigate the unresponsive members, then retry" + Advice(
+    " with only the endpoints that respond.", "."
+)
 
 
 class MembershipLock:
@@ -41,8 +50,9 @@ class MembershipLock:
         self._request_timeout = request_timeout
         self._granted_at: float | None = None
         self._uncertain_grants = 0
+        self._unused_grants = 0
+        self._was_locked_out = False
         self.is_unavailable = False
-        self.acquisitions = 0
 
     @property
     def is_held(self) -> bool:
@@ -54,12 +64,32 @@ class MembershipLock:
         """Whether this run may own the lock's lease through a grant with a lost response. It stays until it expires."""
         return self._uncertain_grants > 0
 
+    def ensure(self, endpoint: Endpoint | None, cluster: Cluster, waiter: Waiter) -> bool:
+        """Returns whether the lock was already held, and otherwise tries to acquire it. Raises Refused, EtcdError.
+
+        After False, the caller must observe again, because another run may have changed the cluster.
+        """
+        if self.is_held:
+            self._unused_grants = 0
+            return True
+        if self._unused_grants >= _MAX_EXPIRIES:
+            message = f"the membership lock expired {_MAX_EXPIRIES} times while the cluster was queried"
+            raise EtcdError(errors.TIMEOUT, message, next_step=_SLOW_CLUSTER_NEXT_STEP)
+        if endpoint is not None and not self.acquire(endpoint):
+            self._was_locked_out = True
+            waiter.wait_out(lock_taken_refusal(cluster, self.may_be_our_own), cluster)
+        elif self._was_locked_out:
+            # Time spent waiting for the lock does not count towards the limit for later rejections.
+            self._was_locked_out = False
+            waiter.record_progress()
+        return False
+
     def acquire(self, endpoint: Endpoint) -> bool:
         """Tries to take the lock. Returns False if another run holds it or the outcome is unknown. Raises EtcdError."""
         self.release(endpoint)
         if not self._grant(endpoint):
             return False
-        self.acquisitions += 1
+        self._unused_grants += 1
         return True
 
     def renew(self, endpoint: Endpoint) -> None:

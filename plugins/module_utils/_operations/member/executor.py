@@ -12,8 +12,6 @@ import typing as t
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._core.refusals import server
-from ..._core.refusals.advice import Advice
 from ..cluster.exceptions import Refused
 from ..cluster.lock import MembershipLock
 from .request import endpoint_for, request, wait_for_propagation
@@ -25,12 +23,6 @@ if t.TYPE_CHECKING:
     from ..._core.state.steps import Step
     from ..cluster.endpoint_pool import EndpointPool
     from ..cluster.waiting import Clock, Waiter
-
-# If the lock expires during observation this many times in one run, the cluster is too slow to change safely.
-MAX_LOCK_ACQUISITIONS = 8
-_SLOW_CLUSTER_NEXT_STEP = "Investigate the unresponsive members, then retry" + Advice(
-    " with only the endpoints that respond.", "."
-)
 
 
 class Executor:
@@ -54,27 +46,10 @@ class Executor:
         self._wait_out = wait_out
         self._lock = MembershipLock(clock.monotonic, pool.connection.request_timeout)
         self._retries = Retries()
-        self._was_locked_out = False
 
     def ensure_lock(self, cluster: Cluster) -> bool:
-        """Tries to acquire the lock unless it is held, and returns whether it was already held.
-
-        If it was not, the caller must observe again, because another run may have changed the cluster.
-        """
-        if self._lock.is_held:
-            return True
-        endpoint = self._pool.voter_endpoint(cluster)
-        if self._lock.acquisitions >= MAX_LOCK_ACQUISITIONS:
-            message = f"the membership lock expired {MAX_LOCK_ACQUISITIONS} times while the cluster was queried"
-            raise EtcdError(errors.TIMEOUT, message, next_step=_SLOW_CLUSTER_NEXT_STEP)
-        if endpoint is not None and not self._lock.acquire(endpoint):
-            self._was_locked_out = True
-            self._waiter.wait_out(server.lock_taken_refusal(cluster, self._lock.may_be_our_own), cluster)
-        elif self._was_locked_out:
-            # Time spent waiting for the lock does not count towards the limit for later rejections.
-            self._was_locked_out = False
-            self._waiter.record_progress()
-        return False
+        """Returns whether the lock was already held. If it was not, the caller must observe the cluster again."""
+        return self._lock.ensure(self._pool.voter_endpoint(cluster), cluster, self._waiter)
 
     def renew_lock(self, cluster: Cluster) -> None:
         """Extends the lock if a voting member responds."""

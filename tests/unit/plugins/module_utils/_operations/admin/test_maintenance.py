@@ -63,6 +63,22 @@ def test_leader_is_defragmented_last_after_a_leadership_transfer():
     assert cluster.leader != 1
 
 
+def test_a_lock_that_expires_during_every_observation_ends_the_run():
+    cluster = scripted()
+
+    def observe_slowly(pool):
+        assert cluster.clock.now < 10**5, "the run does not end"
+        cluster.clock.now += 100
+        return observe(pool)
+
+    def plan(observed, done):
+        return plan_defragmentation(observed, (), Threshold(50, 0), done=done)
+
+    with pytest.raises(ApplyFailed) as failure:
+        maintain(cluster.pool(), plan, 10**6, False, observe_slowly, cluster.clock)
+    assert (failure.value.cause.code, changes(cluster)) == ("timeout", [])
+
+
 def test_defragmentation_does_not_count_towards_the_wait_timeout():
     """Each takes longer than wait_timeout, and after each the member is behind for a moment."""
     cluster = scripted()
