@@ -13,9 +13,9 @@ from types import MappingProxyType
 from .._core.records.certificates import Ca, CaAccess
 from .._core.tls.ca_directory import creation_problems, is_vault, problems_of, usable_cas, warnings_of
 from .._core.tls.ca_state import CA_PATHS, CAS, CaState, given_cas, private_cas
+from .._formats.bounded import read_bytes
 from .._formats.pki.pem import PemError
 from .._formats.pki.tls_files import BUNDLE, normalize
-from .._operations.host.file_facts import read_bytes
 from .._operations.tls.ca_directory import access_for_new_files, observe_ca_directory
 from .results import Failed, Outcome
 
