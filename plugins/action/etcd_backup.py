@@ -47,7 +47,7 @@ class ActionModule(Action):
         """Runs a drill on the controller if the task has `replay_with`, or else works with the task's host."""
         try:
             if self._task.args.get("replay_with") is not None:
-                return _drill.run_drill(self, self._task.args, self._task.check_mode)
+                return _drill.run_drill(self, self._task.args, task_vars, self._task.check_mode)
             return self._back_up_or_rehearse(_parse_arguments(self._task.args), task_vars)
         except (InvalidOption, Failed) as problem:
             return {"failed": True, "msg": str(problem)}
@@ -98,7 +98,7 @@ def _parse_arguments(task_args: Result) -> Result:
             raise InvalidOption(f"{name} is an option of a drill, which needs replay_with")
     arguments = parse_options(CONTROLLER_OPTIONS, task_args, Display().warning)
     if arguments.get("src") and not arguments.get("rehearse_with"):
-        raise InvalidOption("src needs rehearse_with for a backup, or replay_with for a directory")
+        raise InvalidOption("src needs rehearse_with for a backup, or replay_with=download for a directory")
     for name, minimum in (("offsite_timeout", 0), ("max_size", 1)):
         if arguments.get(name, minimum) < minimum:
             raise InvalidOption(f"{name} is {arguments[name]:g}: it must be a number of at least {minimum}")

@@ -72,8 +72,9 @@ options:
     type: path
   replay_with:
     description:
-      - The etcd binary on the controller for a drill, as a path or a name in E(PATH). Use the cluster's version. The
-        controller must run Linux.
+      - The etcd binary on the controller for a drill, as a path or a name in E(PATH). The controller must run Linux.
+      - V(download) fetches the release that the drill needs as the role does, also in check mode. It follows the
+        variables C(etcd_cluster_mirror), C(etcd_cluster_download_dir) and C(etcd_cluster_archive_checksum).
       - The drill selects a backup and its increments in O(src), replays them, compares the result with the increments'
         checkpoints, and starts this binary on it without opening a network port. It does that in check mode too.
       - A drill takes only O(src), O(identity), O(until), O(max_age), O(output) and O(accept).
@@ -183,7 +184,7 @@ EXAMPLES = r"""
   quorum.etcd.etcd_backup:
     src: /srv/download
     identity: /srv/keys/identity.txt
-    replay_with: /usr/bin/etcd
+    replay_with: download
     max_age: 7200
   run_once: true
 """
@@ -222,6 +223,7 @@ drill:
   sample:
     backup: /srv/n2/2027-01-02T03-04-11Z.8a8f1b6a3b2a5d1c.91bc3c398fb3c146.4-5120-4903-1.h91bc3c39.db.age
     cluster_id: 8a8f1b6a3b2a5d1c
+    etcd_version: 3.6.18
     increments: 326
     last_index: 7190
     verified_index: 7190
@@ -240,6 +242,13 @@ drill:
       type: str
       returned: always
       sample: 8a8f1b6a3b2a5d1c
+    etcd_version:
+      description: The etcd release that the drill needs. It is the one that the increments have recorded, or else the
+        tested release of the backup's minor version.
+      type: str
+      returned: always
+      version_added: 1.0.0
+      sample: 3.6.18
     increments:
       description: The number of increments that were replayed.
       type: int

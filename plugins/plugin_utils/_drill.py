@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import os
 import shlex
+import sys
 import time
 import typing as t
 
@@ -17,10 +19,13 @@ from ..module_utils._core.archive.listing import listing_text
 from ..module_utils._core.archive.target import archive_sentences
 from ..module_utils._core.backup.point_in_time import END, verification_text
 from ..module_utils._core.backup.snapshot_refusals import unusable_path
+from ..module_utils._core.config.architecture import go_architecture
 from ..module_utils._core.options.converters import ConversionError
 from ..module_utils._core.options.log_position import log_position
 from ..module_utils._core.output.lines import wrap
+from ..module_utils._functions import member_binaries, release_archive
 from ..module_utils._functions.failures import failure_result
+from ..module_utils._functions.results import Failed
 from ..module_utils._module.arguments import ACCEPT, CONNECTION
 from ..module_utils._module.option_forms import InvalidOption, parse_options
 from ..module_utils._operations.archive.bucket import Bucket, Selected
@@ -28,10 +33,18 @@ from ..module_utils._operations.archive.bucket_files import parse_location
 from ..module_utils._operations.backup.snapshot_records import snapshot_data
 from ..module_utils._operations.backup.verification import path_error
 from ..module_utils._operations.cluster.exceptions import Refused
-from ..module_utils._operations.restore.drill import Drilled, find_binary, replay_selected, require_output, save_output
+from ..module_utils._operations.restore.drill import (
+    Drilled,
+    find_binary,
+    needed_release,
+    replay_selected,
+    require_output,
+    save_output,
+)
 from . import _plaintext
 from ._action import Action, Result, show
 from ._progress import progress
+from ._role_variables import RoleVariables
 
 OWN_OPTIONS = ("until", "max_age", "output")
 # No module runs in a drill, so the action validates the options.
@@ -47,15 +60,17 @@ _OPTIONS: t.Mapping[str, t.Any] = {
 _WITHOUT_CLUSTER: Result = {"damaged_members": [], "removed": [], "seconds": None, "bytes_per_second": None}
 
 
-def run_drill(action: Action, task_args: Result, check_mode: bool) -> Result:
+def run_drill(action: Action, task_args: Result, task_vars: Result, check_mode: bool) -> Result:
     """Selects, replays and verifies the files for the target, and returns the task's result.
 
     Raises InvalidOption, Refused and EtcdError.
     """
     options = _parse(task_args)
+    if sys.platform != "linux":
+        raise Refused(drill.needs_linux())
     try:
         with _plaintext.temporary_directory() as work:
-            return _drill(action, options, work, check_mode)
+            return _drill(action, options, task_vars, work, check_mode)
     except OSError as error:
         raise path_error(options["src"], error) from error
 
@@ -78,13 +93,12 @@ def _parse(task_args: Result) -> Result:
     return options
 
 
-def _drill(action: Action, options: Result, work: str, check_mode: bool) -> Result:
+def _drill(action: Action, options: Result, task_vars: Result, work: str, check_mode: bool) -> Result:
     """Runs the drill in the directory `work`. Raises Refused, EtcdError and OSError."""
     output = options["output"]
     location = parse_location(options["src"])
     if location is None:
         raise Refused(unusable_path(options["src"], "a drill needs a directory with backups"))
-    binary = find_binary(options["replay_with"])
     if output:
         require_output(output)
     with progress(lambda: f"Reading {location.directory}"):
@@ -94,8 +108,15 @@ def _drill(action: Action, options: Result, work: str, check_mode: bool) -> Resu
             selected = bucket.select(options["until"])
         finally:
             _warn(bucket.warnings)
+    needed = needed_release(selected)
+    show(f"The drill needs etcd {needed.release}.")
+    program = options["replay_with"]
+    if program == drill.DOWNLOAD:
+        program = _download(action, task_vars, needed, work)
+    binary, warnings = find_binary(program, selected, needed)
+    _warn(warnings)
     with progress(lambda: "Replaying the increments"):
-        drilled = replay_selected(selected, options["until"], binary, options["accept"])
+        drilled = replay_selected(selected, options["until"], binary, needed.release, options["accept"])
     _warn(drilled.warnings)
     show(_report(selected, drilled, options["until"]))
     result = {**_WITHOUT_CLUSTER, "drill": drilled.data, "rehearsed": True, "snapshot": None, "changed": False}
@@ -110,6 +131,21 @@ def _drill(action: Action, options: Result, work: str, check_mode: bool) -> Resu
         result["snapshot"] = snapshot_data(drilled.snapshot._replace(path=output))
     diff = {"before": "", "after": f"the restored data: {output}\n" if output else ""}
     return {**result, "changed": bool(output), "diff": diff, "msg": drill.summary(drilled.data)}
+
+
+def _download(action: Action, task_vars: Result, needed: drill.Needed, work: str) -> str:
+    """Fetches a release with the role's variables and cache, and returns its binary in `work`. Raises Refused."""
+    variables = RoleVariables(task_vars, action._templar, action._loader)
+    mirror, directory, checksum = map(variables.outside_role, ("mirror", "download_dir", "archive_checksum"))
+    staging = os.path.join(work, "release")
+    try:
+        with progress(lambda: f"Downloading etcd {needed.release}"):
+            architecture = go_architecture(os.uname().machine)
+            archive = release_archive.download(needed.release, architecture, mirror, directory, checksum)
+        member_binaries.unpack(archive["path"], archive["checksum"], staging, version=needed.release)
+    except Failed as problem:
+        raise Refused(drill.failed_download(str(problem), needed)) from problem
+    return os.path.join(staging, "unpacked", "etcd")
 
 
 def _report(selected: Selected, drilled: Drilled, until: str) -> str:

@@ -13,12 +13,13 @@ from pathlib import Path
 
 from ansible.errors import AnsibleActionFail, AnsibleError
 
-from ..module_utils._core.options import parser, sources
+from ..module_utils._core.options import parser, sources, validation
 from ..module_utils._core.options.command_line import repeat_for_restore
 from ..module_utils._core.options.converters import is_literal_empty_list
 from ..module_utils._core.options.variables import PREFIX, RECIPIENTS
 from ..module_utils._core.records.options import CommandLine
 from ..module_utils._core.role.run.state import OPTIONS
+from ..module_utils._functions.results import Failed
 from ._compat import as_data, extra_variables, inventory_variables, parsed_command_line, play_of
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
@@ -68,6 +69,17 @@ class RoleVariables:
             raise parser.EvaluationError(str(error)) from None
         finally:
             self._templar.available_variables = original
+
+    def outside_role(self, short_name: str) -> t.Any:
+        """Returns a variable or its default, converted, for a task that is not in the role. Raises Failed."""
+        name = PREFIX + short_name
+        if name not in self._raw:
+            return self._defaults()[name]
+        parsed = parser.parse([name], self.evaluate)
+        problems = validation.typed_problems(parsed.values, parsed.errors)
+        if problems:
+            raise Failed(" ".join(problems))
+        return parsed.values[name]
 
     def derive(self, name: str, parsed: parser.Parsed, options: t.Mapping[str, t.Any]) -> t.Any:
         """Evaluates an internal variable of the role, as tasks will see it once the options are registered."""

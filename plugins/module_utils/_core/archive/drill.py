@@ -9,13 +9,29 @@ import typing as t
 
 from ..backup.later_writes import KnownState, later_states, later_writes_refusal, latest_source
 from ..backup.point_in_time import END, entry_not_committed
+from ..backup.restore_checks import check_snapshot_version
 from ..records.snapshots import ArchiveData
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal, run_checks
-from ..state.versions import minor_of
+from ..state import versions
 from .histories import Series
 from .states import replayed_state
 from .target import fork_refusal, gap_refusal, resolve_restore_target
+
+# The value of replay_with that fetches the needed release.
+DOWNLOAD = "download"
+_TESTED_3_4 = "3.4.23"
+
+
+class Needed(t.NamedTuple):
+    """The etcd release for a drill. Unless the files have recorded it, any patch of its minor version will do."""
+
+    release: str
+    is_recorded: bool
+
+    @property
+    def step(self) -> str:
+        return f"Set replay_with to a binary of etcd {self.release}, or to {DOWNLOAD}, which fetches it."
 
 
 class DrillData(t.TypedDict):
@@ -23,6 +39,7 @@ class DrillData(t.TypedDict):
 
     backup: str
     cluster_id: str | None
+    etcd_version: str
     increments: int
     last_index: int
     verified_index: int
@@ -61,10 +78,26 @@ def check_complete(
     return run_checks([lambda: fork_refusal(archive, accept), lambda: refusal], accept)
 
 
-def version_warnings(cluster_version: str | None, binary_version: str) -> list[str]:
-    if cluster_version and minor_of(cluster_version) != minor_of(binary_version):
-        return [f"etcd {binary_version} has replayed the data of a cluster with version {cluster_version}."]
-    return []
+def needed_release(cluster_version: str | None, recorded: str) -> Needed:
+    """Returns the release that an increment has `recorded`, or else the tested one of the backup's minor version."""
+    # During an upgrade, a backup records the versions of all members.
+    if versions.parse(recorded) and " " not in recorded:
+        return Needed(
+            recorded if versions.is_pre_release(recorded) else versions.base_version(recorded), is_recorded=True
+        )
+    recommended = versions.RECOMMENDED_VERSIONS.get(versions.minor_of(cluster_version or "") or versions.NEWEST_TESTED)
+    return Needed(recommended.release if recommended else _TESTED_3_4, is_recorded=False)
+
+
+def check_binary(path: str, data_version: str | None, needed: Needed, binary_version: str) -> list[str] | Refusal:
+    """Refuses a binary that cannot read the backup at `path`. Otherwise returns a warning if it is another release."""
+    refusal = check_snapshot_version(path, data_version, binary_version)
+    if refusal:
+        return refusal._replace(next_step=needed.step)
+    has_same_minor = versions.minor_of(binary_version) == versions.minor_of(needed.release)
+    if versions.is_same_release(binary_version, needed.release) or (has_same_minor and not needed.is_recorded):
+        return []
+    return [f"The drill uses etcd {binary_version}, which is not the cluster's version. {needed.step}"]
 
 
 def summary(drill: DrillData) -> str:
@@ -114,12 +147,17 @@ def _stopped(problem: str) -> Refusal:
     return Refusal(codes.DATA_TOO_OLD, problem, step)
 
 
-def unusable_binary(program: str, problem: str) -> Refusal:
-    return Refusal(
-        codes.BINARY_UNAVAILABLE,
-        f"cannot replay with {program}: {problem}",
-        "On a Linux controller, set replay_with to the etcd binary of the version that the cluster ran.",
-    )
+def unusable_binary(program: str, problem: str, needed: Needed) -> Refusal:
+    return Refusal(codes.BINARY_UNAVAILABLE, f"cannot replay with {program}: {problem}", needed.step)
+
+
+def failed_download(problem: str, needed: Needed) -> Refusal:
+    step = f"Correct that, or set replay_with to a binary of etcd {needed.release}."
+    return Refusal(codes.BINARY_UNAVAILABLE, f"cannot fetch etcd {needed.release}: {problem.rstrip('.')}", step)
+
+
+def needs_linux() -> Refusal:
+    return Refusal(codes.BINARY_UNAVAILABLE, "a temporary etcd needs Linux", "Run the drill on a Linux controller.")
 
 
 def occupied_output(path: str) -> Refusal:

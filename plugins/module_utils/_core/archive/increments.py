@@ -84,6 +84,7 @@ class Header(t.NamedTuple):
 
     `checkpoint` is what the member's database had, if known, normally at `last`. The increment then also has the key
     versions from the revision `since` up to that checkpoint. `term` is that of the entry `last`, or 0 if unknown.
+    `etcd_version` is the one that has applied the writes, or empty if unknown.
     """
 
     base: Base
@@ -99,6 +100,7 @@ class Header(t.NamedTuple):
     checkpoint: Checkpoint | None = None
     since: int = 0
     term: int = 0
+    etcd_version: str = ""
 
     @property
     def name(self) -> Name:

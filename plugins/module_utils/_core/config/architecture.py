@@ -25,7 +25,7 @@ def architecture_environment(machine: str, release: str = "") -> dict[str, str]:
 
     Without a version, the variable is returned if any version would need it.
     """
-    architecture = _go_architecture(machine)
+    architecture = go_architecture(machine)
     version = parse(release)
     if architecture in _ALWAYS_SUPPORTED:
         return {}
@@ -34,7 +34,7 @@ def architecture_environment(machine: str, release: str = "") -> dict[str, str]:
     return {UNSUPPORTED_ARCH: architecture}
 
 
-def _go_architecture(machine: str) -> str:
+def go_architecture(machine: str) -> str:
     """Converts the output of `uname -m` to Go's name for the architecture."""
     for pattern, name in _GO_NAMES.items():
         if re.fullmatch(pattern, machine):

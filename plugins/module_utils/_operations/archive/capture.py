@@ -199,6 +199,7 @@ def _store_increment(state: State, increment: NewIncrement, last_entry: Fields, 
         # A reboot resets the monotonic clock, and so hides the size of a step.
         clock_stepped_back=step > _SMALLEST_STEP_SECONDS or now < state.saved_until,
         term=last_entry.get("Term", 0),
+        etcd_version=state.etcd_version,
     )
     if changes:
         checkpoint = changes.checkpoint

@@ -122,6 +122,7 @@ def _parse_header(fields: t.Mapping[str, t.Any]) -> tuple[Header, str]:
         not_after=float(fields["not_after"]),
         clock_stepped_back=field(fields, "clock_stepped_back", bool),
         term=int(fields.get("term", 0)),
+        etcd_version=str(fields.get("etcd_version", "")),
     )
     if fields.get("checkpoint"):
         header = header._replace(checkpoint=_parse_checkpoint(fields["checkpoint"]), since=field(fields, "since", int))

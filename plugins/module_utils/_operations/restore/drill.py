@@ -8,11 +8,11 @@ from __future__ import annotations
 import os
 import re
 import shutil
-import sys
 import time
 import typing as t
 
 from ..._core.archive import drill
+from ..._core.archive.increments import Header
 from ..._core.backup.point_in_time import END
 from ..._core.backup.restore_checks import check_snapshot_version
 from ..._core.backup.snapshot_refusals import unusable_path
@@ -20,6 +20,7 @@ from ..._core.backup.snapshots import Snapshot
 from ..._core.records.snapshots import ReplayOrigin
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.times import unix_time, utc_text
+from ..._core.state.versions import parse
 from ..archive.bucket import Selected
 from ..archive.bundle import increments_in
 from ..backup.backups import staged_replacement
@@ -34,11 +35,6 @@ from .rehearsal import rehearse
 from .replay_source import Archived, Source
 
 
-class Binary(t.NamedTuple):
-    path: str
-    version: str
-
-
 class Drilled(t.NamedTuple):
     """The result of a replay: a temporary snapshot, its description, and warnings."""
 
@@ -47,20 +43,38 @@ class Drilled(t.NamedTuple):
     warnings: list[str]
 
 
-def find_binary(program: str) -> Binary:
-    """Returns the etcd binary with this name or path. Raises Refused."""
-    if sys.platform != "linux":
-        raise Refused(drill.unusable_binary(program, "a temporary etcd needs Linux"))
+def needed_release(selected: Selected) -> drill.Needed:
+    """Returns the etcd release for the selected files. Raises Refused if it is too new, and OSError."""
+    backup = selected.snapshot
+    refusal = check_snapshot_version(selected.path, backup.storage_version or backup.cluster_version, None)
+    if refusal:
+        raise Refused(refusal)
+    headers = _headers(selected)
+    # The newest version can replay the writes of the earlier ones.
+    recorded = max((header.etcd_version for header in headers), key=lambda text: parse(text) or (), default="")
+    return drill.needed_release(backup.cluster_version, recorded)
+
+
+def _headers(selected: Selected) -> list[Header]:
+    return [increment.header for increment in increments_in(selected.bundle)] if selected.archive["count"] else []
+
+
+def find_binary(program: str, selected: Selected, needed: drill.Needed) -> tuple[str, list[str]]:
+    """Returns the path of an etcd binary that can read the selected backup, and warnings. Raises Refused."""
     path = shutil.which(program, path=search_path())
     if path is None:
-        raise Refused(drill.unusable_binary(program, "it does not exist, or is not executable"))
+        raise Refused(drill.unusable_binary(program, "it does not exist, or is not executable", needed))
     version = binary_version(run_program, path)
     if not version:
-        raise Refused(drill.unusable_binary(program, "it prints no etcd version"))
-    return Binary(os.path.abspath(path), version)
+        raise Refused(drill.unusable_binary(program, "it prints no etcd version", needed))
+    backup = selected.snapshot
+    outcome = drill.check_binary(selected.path, backup.storage_version or backup.cluster_version, needed, version)
+    if isinstance(outcome, Refusal):
+        raise Refused(outcome)
+    return os.path.abspath(path), outcome
 
 
-def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Sequence[str]) -> Drilled:
+def replay_selected(selected: Selected, until: str, binary: str, release: str, accept: t.Sequence[str]) -> Drilled:
     """Replays and verifies the increments up to the target, and starts etcd on the result, beside the bundle.
 
     Raises Refused, EtcdError and OSError.
@@ -71,22 +85,19 @@ def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Se
     if isinstance(last_index, Refusal):
         raise Refused(last_index)
     accepted = _require_complete(selected, accept) if until == END else ()
-    refusal = check_snapshot_version(selected.path, backup.storage_version or backup.cluster_version, binary.version)
-    if refusal:
-        raise Refused(refusal)
     directory = os.path.dirname(selected.bundle)
     path = os.path.join(directory, "replayed.db")
     copy_privately(backup.path, path, may_link=backup.path != selected.path)
     archived = Archived(selected.bundle, archive["last_index"], archive["last_digest"]) if archive["count"] else None
-    replayed = replay_backup(path, ReplayRequest(Source(None, archived), last_index, binary.path, accept=accept))
+    replayed = replay_backup(path, ReplayRequest(Source(None, archived), last_index, binary, accept=accept))
     snapshot = t.cast(Snapshot, replayed.snapshot)._replace(cluster_id=backup.cluster_id, taken_at=backup.taken_at)
-    rehearse(snapshot, binary.path, directory)
-    headers = [increment.header for increment in increments_in(selected.bundle)] if archived else []
-    used = [header for header in headers if header.first <= last_index]
+    rehearse(snapshot, binary, directory)
+    used = [header for header in _headers(selected) if header.first <= last_index]
     ends_at = int(max([unix_time(backup.taken_at or ""), *(header.not_after for header in used)]))
     data: drill.DrillData = {
         "backup": selected.path,
         "cluster_id": backup.cluster_id,
+        "etcd_version": release,
         "increments": len({header.last for header in used}),
         "last_index": last_index,
         "verified_index": replayed.verified_index,
@@ -95,8 +106,7 @@ def replay_selected(selected: Selected, until: str, binary: Binary, accept: t.Se
         "ends_at": utc_text(ends_at),
         "age": int(time.time() - ends_at),
     }
-    warnings = [*accepted, *replayed.warnings, *drill.version_warnings(backup.cluster_version, binary.version)]
-    return Drilled(snapshot, data, warnings)
+    return Drilled(snapshot, data, [*accepted, *replayed.warnings])
 
 
 def _require_complete(selected: Selected, accept: t.Sequence[str]) -> tuple[str, ...]:

@@ -5,17 +5,20 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import re
 import shlex
 import subprocess
 import sys
+import tarfile
 import time
 from pathlib import Path
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.architecture import go_architecture
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 
 from etcd_testbed import Cluster, releases
@@ -89,6 +92,23 @@ def test_result_has_the_writes_of_all_hosts_and_starts_under_etcdutl(version, tm
     tool = release.etcd.with_name("etcdutl" if release.etcd.with_name("etcdutl").exists() else "etcdctl")
     subprocess.run([tool, "snapshot", "restore", "latest.db", "--data-dir=restored"], cwd=tmp_path, check=True)
     assert keys_served_from(tmp_path / "restored", version, "/orders/", login) == keys["kvs"]
+
+
+@pytest.mark.follows("binary_unavailable")
+@pytest.mark.etcd(size=1)
+def test_the_release_of_the_cluster_is_named_and_fetched(etcd_cluster, tmp_path):
+    version = etcd_cluster.version
+    write(etcd_cluster, "first", hosts_of(etcd_cluster, tmp_path, new_key(tmp_path / "identity.txt")))
+    archive = tmp_path / f"etcd-v{version}-linux-{go_architecture(os.uname().machine)}.tar.gz"
+    with tarfile.open(archive, "w:gz", compresslevel=1, dereference=True) as packed:
+        packed.add(releases.find(version).etcd, "release/etcd")
+    (tmp_path / "SHA256SUMS").write_text(f"{hashlib.sha256(archive.read_bytes()).hexdigest()}  {archive.name}\n")
+
+    step = step_of(drill(tmp_path, version, replay_with="no-such-program"))
+    assert re.search(r"etcd ([\d.]+), or to (\w+)", step).groups() == (version, "download")
+    mirror = ["-e", f"root={tmp_path}", "-e", '{"etcd_cluster_mirror": "{{ root }}"}']
+    result = drill(tmp_path, version, *mirror, replay_with="download")["drill"]
+    assert (result["etcd_version"], result["key_count"]) == (version, 10)
 
 
 @pytest.mark.follows("ambiguous_source", "data_too_old")

@@ -5,13 +5,19 @@
 
 import functools
 import gzip
+import hashlib
 import os
 import shutil
+import sys
+import tarfile
 import time
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup as action
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.architecture import go_architecture
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import encrypted, offsite
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.catalog import all_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
@@ -285,10 +291,13 @@ def drilling(tmp_path, monkeypatch):
 
     monkeypatch.setattr(drill, "replay_backup", replay_backup)
 
-    def run(check_mode=False, now=START + 210, **options):
+    def run(check_mode=False, now=START + 210, variables=(), **options):
         monkeypatch.setattr(time, "time", lambda: now)
         given = {"src": bucket.root, "replay_with": program, **options}
-        return fake_action(action.ActionModule, None, given, check_mode, staging_in(tmp_path).parent).execute({})
+        task = fake_action(action.ActionModule, None, given, check_mode, staging_in(tmp_path).parent)
+        task._loader = DataLoader()
+        task._templar = SimpleNamespace(available_variables={})
+        return task.execute(dict(variables))
 
     run.bucket = bucket
     run.replays = []
@@ -376,6 +385,47 @@ def test_drill_rejects_bad_input(drilling, options, code):
     result = drilling(**options)
 
     assert (result["failed"], code_of(result), drilling.replays) == (True, code, [])
+
+
+@pytest.fixture
+def mirror(tmp_path, drilling):
+    """A directory with the release that has written the increments."""
+    archive = tmp_path / "mirror" / f"etcd-v3.6.1-linux-{go_architecture(os.uname().machine)}.tar.gz"
+    archive.parent.mkdir()
+    with tarfile.open(archive, "w:gz") as packed:
+        packed.add(tmp_path / "etcd", "release/etcd")
+    archive.with_name("SHA256SUMS").write_text(f"{hashlib.sha256(archive.read_bytes()).hexdigest()}  {archive.name}\n")
+    return {"etcd_cluster_mirror": str(archive.parent)}
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_drill_names_the_recorded_release_and_fetches_it(drilling, mirror, check_mode):
+    refused = drilling(replay_with="no-such-program")
+    assert {"3.6.1,", "download,"} <= set(refused["refusal"]["next_step"].split())
+
+    result = drilling(check_mode, replay_with="download", variables=mirror)
+    (replay,) = drilling.replays
+    assert (result["drill"]["etcd_version"], os.path.exists(replay.program)) == ("3.6.1", False)
+
+
+@pytest.mark.parametrize(
+    ("variables", "code"),
+    [
+        ({"etcd_cluster_archive_checksum": f"sha256:{'0' * 64}"}, "binary_unavailable"),
+        ({"etcd_cluster_mirror": "/nonexistent"}, "binary_unavailable"),
+        ({"etcd_cluster_archive_checksum": "none:0"}, None),
+    ],
+)
+def test_drill_runs_no_unverified_download(drilling, mirror, variables, code):
+    result = drilling(replay_with="download", variables={**mirror, **variables})
+
+    assert (result["failed"], code_of(result), drilling.replays) == (True, code, [])
+
+
+def test_drill_needs_linux(drilling, monkeypatch):
+    monkeypatch.setattr(sys, "platform", "darwin")
+
+    assert code_of(drilling()) == "binary_unavailable"
 
 
 def test_drill_refuses_a_gap_before_the_end(drilling):

@@ -10,6 +10,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.archive import d
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import BACKUP, KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.versions import (
+    NEWEST_TESTED,
+    RECOMMENDED_VERSIONS,
+)
 
 from tests.support.module_results import ARCHIVE
 from tests.support.next_steps import playbook_step
@@ -54,6 +58,31 @@ def test_later_state_in_a_single_file_needs_the_playbook(is_file):
     assert ("quorum.etcd.restore" in playbook_step(refusal)) is is_file
 
 
-@pytest.mark.parametrize(("cluster_version", "count"), [("3.6.0", 0), (None, 0), ("3.5.0", 1)])
-def test_another_minor_version_causes_a_warning(cluster_version, count):
-    assert len(drill.version_warnings(cluster_version, "3.6.18")) == count
+@pytest.mark.parametrize(
+    ("cluster_version", "recorded", "expected"),
+    [
+        ("3.6.0", "3.6.2", ("3.6.2", True)),
+        ("3.5.0", "3.5.21+vendor", ("3.5.21", True)),
+        ("3.7.0", "3.7.0-rc.1", ("3.7.0-rc.1", True)),
+        ("3.6.0", "3.6.2 and 3.7.1", (RECOMMENDED_VERSIONS[3, 6].release, False)),
+        ("3.5.0", "", (RECOMMENDED_VERSIONS[3, 5].release, False)),
+        ("3.4.0", "", ("3.4.23", False)),
+        (None, "", (RECOMMENDED_VERSIONS[NEWEST_TESTED].release, False)),
+    ],
+)
+def test_the_needed_release_is_the_recorded_or_else_the_tested_one(cluster_version, recorded, expected):
+    assert drill.needed_release(cluster_version, recorded) == expected
+
+
+@pytest.mark.parametrize(
+    ("binary", "is_recorded", "count"),
+    [("3.6.2", True, 0), ("3.6.9", True, 1), ("3.6.9", False, 0), ("3.7.1", False, 1)],
+)
+def test_another_version_causes_a_warning_that_names_the_needed_one(binary, is_recorded, count):
+    warnings = drill.check_binary("monday", "3.6.0", drill.Needed("3.6.2", is_recorded), binary)
+    assert ["3.6.2" in warning for warning in warnings] == [True] * count
+
+
+def test_a_binary_that_is_too_old_is_refused_with_the_needed_release():
+    refusal = drill.check_binary("monday", "3.6.0", drill.Needed("3.6.2", is_recorded=True), "3.5.30")
+    assert (refusal.code, "3.6.2" in refusal.next_step) == ("version_unsupported", True)
