@@ -281,12 +281,13 @@ class Step:
     @contextlib.contextmanager
     def on(self, host: str) -> t.Iterator[None]:
         """Runs the calls within the block on another host."""
-        before = self.host, dict(self._notes)
+        before = self.host, self.on_controller, dict(self._notes)
         self.host = host
+        self.on_controller = False
         try:
             yield
         finally:
-            self.host, self._notes = before
+            self.host, self.on_controller, self._notes = before
 
     @contextlib.contextmanager
     def environment(self, **variables: str) -> t.Iterator[None]:

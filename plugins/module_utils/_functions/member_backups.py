@@ -13,6 +13,8 @@ from .._core.backup.names import BackupName
 from .._core.backup.offsite import unusable
 from .._core.backup.snapshots import Snapshot
 from .._core.records.snapshots import Listing
+from .._operations.archive.bucket_files import BucketFiles
+from .._operations.archive.other_snapshots import best_snapshot
 from .._operations.backup import catalog
 from .._operations.backup.age import check_recipients
 from .._operations.backup.backups import staging_file, store_snapshot
@@ -29,6 +31,8 @@ from .transfers import refusing_os_errors
 
 if t.TYPE_CHECKING:
     from .._operations.restore.contents import Contents
+
+_SEARCHED_LEVELS = 3
 
 
 class _WithContents(Outcome, total=False):
@@ -53,9 +57,12 @@ class Offsite(t.TypedDict):
 def list_backups(*, directory: str = "", path: str = "", count_keys: bool = False) -> Listing:
     """Describes the backups in `directory` that have a record, the newest first, and the file at `path`.
 
-    Counting keys reads the newest backups.
+    Counting keys reads the newest backups. If `path` is a directory, it also finds another tool's snapshot there.
     """
-    return catalog.build_listing(directory, path, count_keys)
+    listing = catalog.build_listing(directory, path, count_keys)
+    if count_keys and os.path.isdir(path):
+        listing["usable"] = best_snapshot(BucketFiles().add_tree(path, _SEARCHED_LEVELS).unknown)
+    return listing
 
 
 def describe(*, path: str) -> DescribedSnapshot:

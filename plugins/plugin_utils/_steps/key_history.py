@@ -7,15 +7,14 @@ from __future__ import annotations
 
 import contextlib
 import typing as t
-from pathlib import Path
 
-from ...module_utils._core.backup.snapshots import Snapshot
 from ...module_utils._core.records.keys import KeyHistoryData
 from ...module_utils._core.role.data import key_history
 from ...module_utils._core.role.data.restore_source import older_backups_text
 from ...module_utils._functions import member_keys
-from ...module_utils._operations.backup.backups import staging_file, store_snapshot, verify_fetched
+from ...module_utils._operations.backup.backups import staging_file, store_snapshot
 from ...module_utils._operations.backup.encrypted import store_encrypted
+from ...module_utils._operations.backup.saved_history import state_digest
 from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.host import git_ignore
 from ...module_utils._operations.keys.history import search_history
@@ -25,6 +24,7 @@ from .._progress import progress
 from .._scope import QUERY_HOST, reads
 from .._step import Result, Step
 from . import protections, restore_source, snapshot_files
+from .snapshot_files import take_snapshot
 
 
 @reads(QUERY_HOST)
@@ -57,7 +57,7 @@ def _save_and_list(step: Step) -> Result:
     except OSError as error:
         raise path_error(directory, error) from error
     step.show(key_history.history_text(run, path, history))
-    step.show(key_history.saved_text(run, path))
+    step.show(key_history.saved_text(run, path, history["last_revision"]))
     return {"path": path, "history": history}
 
 
@@ -73,18 +73,9 @@ def _stored_snapshot(step: Step, directory: str) -> t.Iterator[tuple[str, str]]:
         return
     # Other programs may copy the backup directory, so it never has plaintext.
     with _plaintext.temporary_directory() as work_dir, staging_file(work_dir, 0) as path:
-        yield store_encrypted(take_snapshot(step, path), directory, recipients).path, path
-
-
-def take_snapshot(step: Step, path: str) -> Snapshot:
-    """Takes a snapshot on the step's host, which verifies it, and fetches it to the controller's `path`."""
-    Path(path).touch(0o600)
-    timeout = step.run.options["stall_timeout"]
-    with step.staging() as staging:
-        call = Call(member_keys.save, connection=step.connection, staging=staging.path, stall_timeout=timeout)
-        snapshot = step.call(call)["snapshot"]
-        staging.fetch(path, snapshot["size"])
-    return verify_fetched(path, snapshot)
+        snapshot = take_snapshot(step, path)
+        digest = state_digest(snapshot, snapshot.revision or 0)
+        yield store_encrypted(snapshot, directory, recipients, key_digest=digest).path, path
 
 
 def search(step: Step) -> KeyHistoryData:

@@ -15,7 +15,10 @@ from ...module_utils._core.backup.later_writes import KnownState
 from ...module_utils._core.backup.snapshots import Snapshot
 from ...module_utils._core.output.report import refusal_result
 from ...module_utils._core.records.snapshots import FoundFile, HostFile, Listing, SelectionData
+from ...module_utils._core.refusals.refusal import IDENTITY_UNUSABLE, Refusal
 from ...module_utils._core.role.data import key_history, replay, restore_source
+from ...module_utils._core.role.data.key_commands import with_identity_text
+from ...module_utils._core.role.run.group import query_host
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import member_backups
 from ...module_utils._operations.archive.bucket import Bucket, Selected
@@ -23,8 +26,9 @@ from ...module_utils._operations.archive.bucket_files import parse_location
 from ...module_utils._operations.backup.age import is_encrypted
 from ...module_utils._operations.backup.catalog import build_listing, is_replayed
 from ...module_utils._operations.backup.encrypted import decrypt_into
+from ...module_utils._operations.backup.saved_history import continues_history
 from ...module_utils._operations.backup.snapshot_input import open_snapshot, refusals_naming
-from ...module_utils._operations.backup.snapshot_records import SUFFIX, record_warnings, snapshot_data
+from ...module_utils._operations.backup.snapshot_records import SUFFIX, read_record, record_warnings, snapshot_data
 from ...module_utils._operations.backup.verification import path_error, read_snapshot, with_name
 from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.data.known_state import named_state
@@ -37,6 +41,8 @@ from .._scope import CONTROLLER, reads
 from .._step import End, Result, Step
 from . import restore_plan, snapshot_files
 from .snapshot_files import snapshot_limits
+
+_ON_CONTROLLER: Data = {"host": "", "is_encrypted": False, "is_live": False, "replay": None, "selection": None}
 
 
 def list_backups(step: Step, host: str, directory: str = "", path: str = "", count_keys: bool = False) -> Listing:
@@ -92,7 +98,7 @@ def verify(step: Step) -> Result:
         return _select_from(step, location)
     located = locate(step, step.run)
     path = os.path.abspath(step.run.options["restore_from"])
-    origin: Data = {"host": located[0] if located else "", "is_encrypted": False, "replay": None, "selection": None}
+    origin: Data = {**_ON_CONTROLLER, "host": located[0] if located else ""}
     file = path
     try:
         if located:
@@ -104,11 +110,36 @@ def verify(step: Step) -> Result:
             file = _fetch_with_record(step, on_host, host_file)
         if is_encrypted(file):
             origin["is_encrypted"] = True
-            with progress(lambda: f"Decrypting {path}"), refusals_naming(file, path):
-                file = decrypt_into(file, _plaintext.new_directory(), step.identity())
+            try:
+                with progress(lambda: f"Decrypting {path}"), refusals_naming(file, path):
+                    file = decrypt_into(file, _plaintext.new_directory(), step.identity())
+            except Refused as refused:
+                if refused.refusal.code != IDENTITY_UNUSABLE:
+                    raise
+                live = _read_from_cluster(step, file, refused.refusal)
+                return {**origin, "is_live": True, **_describe_on_controller(step, live, path, is_local=False)}
         return {**origin, **_describe_on_controller(step, file, path, is_local=not located)}
     except OSError as error:
         raise path_error(path, error) from error
+
+
+def _read_from_cluster(step: Step, file: str, cause: Refusal) -> str:
+    """Returns a new snapshot of the cluster, if that has the selected revision of a saved history. Raises OSError.
+
+    Otherwise refuses for the `cause` that keeps the `file` from being decrypted.
+    """
+    run = step.run
+    record = read_record(file)
+    revision = key_history.selected_revision(run)
+    if not (record and record.key_digest and revision and run.operation.copies_keys):
+        step.refuse(cause)
+    with step.on(query_host(run)):
+        live = snapshot_files.take_snapshot(step, snapshot_files.new_file())
+    if not continues_history(live, record, revision):
+        step.show(with_identity_text(run))
+        message = f"{cause.message}, and the running cluster does not have revision {revision} of that history"
+        step.refuse(cause._replace(message=message))
+    return live.path
 
 
 def _select_from(step: Step, location: Location) -> Result:
@@ -122,7 +153,7 @@ def _select_from(step: Step, location: Location) -> Result:
     except OSError as error:
         raise path_error(location.directory, error) from error
     selection = _selection(selected, [*selected.states, *selected.others], location)
-    origin = {"host": "", "is_encrypted": file != selected.path, "replay": None}
+    origin = {**_ON_CONTROLLER, "is_encrypted": file != selected.path}
     return {"snapshot": snapshot, **contents, **origin, "selection": selection}
 
 

@@ -12,9 +12,11 @@ from pathlib import Path
 
 from ansible.errors import AnsibleError
 
+from ...module_utils._core.backup.snapshots import Snapshot
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.role.run.state import Run
-from ...module_utils._functions import transfers
+from ...module_utils._functions import member_keys, transfers
+from ...module_utils._operations.backup.backups import verify_fetched
 from ...module_utils._operations.backup.snapshot_input import is_plain, open_snapshot
 from ...module_utils._operations.backup.verification import path_error, require_unchanged
 from ...module_utils._operations.host.release_archive import checksum_of
@@ -62,6 +64,17 @@ def fetch_file(step: Step, on_host: HostFile) -> str:
         )
         staging.fetch(file, step.call(call.on(on_host["host"]))["staged_size"])
     return file
+
+
+def take_snapshot(step: Step, path: str) -> Snapshot:
+    """Takes a snapshot on the step's host, which verifies it, and fetches it to the controller's `path`."""
+    Path(path).touch(0o600)
+    timeout = step.run.options["stall_timeout"]
+    with step.staging() as staging:
+        call = Call(member_keys.save, connection=step.connection, staging=staging.path, stall_timeout=timeout)
+        snapshot = step.call(call)["snapshot"]
+        staging.fetch(path, snapshot["size"])
+    return verify_fetched(path, snapshot)
 
 
 def upload(step: Step, host: str, file: str, staging: Staging, copies: int = 1) -> None:

@@ -10,10 +10,10 @@ import typing as t
 from ..backup.later_writes import KnownState
 from ..backup.point_in_time import END
 from ..backup.snapshot_refusals import DAMAGE_CODES
-from ..records.snapshots import ArchiveData, MomentData
+from ..records.snapshots import ArchiveData, MomentData, UsableSnapshot
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Text, advise, in_order
+from ..refusals.advice import Advice, Text, advise, in_order
 from ..refusals.refusal import Refusal
 from ..state.times import utc_text
 from .histories import ClusterHistories, History, Series
@@ -233,6 +233,20 @@ def no_backup_refusal(history: History, until: str, location: Location) -> Refus
         codes.SNAPSHOT_MISSING,
         f"{location.directory} has no backup of the cluster {history.label}{before}",
         advise("Download its backups too, or set {} to a time in one of the listed periods.", terms.option("until")),
+    )
+
+
+def other_tool_refusal(directory: str, usable: UsableSnapshot) -> Refusal:
+    """Returns the refusal for a directory with another tool's snapshots, which must be named as files."""
+    source = terms.setting("src", usable["path"])
+    return Refusal(
+        codes.SNAPSHOT_MISSING,
+        f"{directory} has no usable backup of this collection. It has the intact snapshot {usable['path']}, at "
+        f"revision {usable['revision']}",
+        Advice(
+            advise("To test it, use {} and rehearse_with, without the options of a drill.", source),
+            advise("Use {}, without {}.", source, terms.option("until")),
+        ),
     )
 
 

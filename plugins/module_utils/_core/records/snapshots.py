@@ -107,7 +107,19 @@ class FoundFile(t.TypedDict):
     is_replayed: bool
 
 
-class Listing(t.TypedDict):
+class UsableSnapshot(t.TypedDict):
+    """An intact snapshot that another tool has taken."""
+
+    path: str
+    revision: int
+
+
+class _InDirectory(t.TypedDict, total=False):
+    # The best file in the requested path, if that is a directory and was searched.
+    usable: UsableSnapshot | None
+
+
+class Listing(_InDirectory):
     """The backups in a directory, as member_backups returns them. `problem` says why the directory cannot be read."""
 
     backups: list[ListedBackup]
@@ -249,6 +261,8 @@ class SourceData(t.TypedDict):
 
     host: str
     is_encrypted: bool
+    # Whether a new snapshot of the running cluster stands in for a saved history that cannot be decrypted.
+    is_live: bool
     # None if a host has the backup.
     selection: SelectionData | None
     # Present only while the replay waits for etcd to be installed.

@@ -41,6 +41,7 @@ from .bucket_files import BucketFiles
 from .chain import ChainRequest
 from .collect import collect
 from .found_increments import FoundIncrements
+from .other_snapshots import best_snapshot
 from .survey import Survey
 
 # Each reads a backup and up to a day's increments.
@@ -218,6 +219,9 @@ class Bucket:
         unread = self._unread()
         if unread:
             return unread[0]
+        usable = best_snapshot(self.survey.files.unknown, self.survey.identity, self.survey.work)
+        if usable:
+            return choice.other_tool_refusal(self.location.directory, usable)
         return Refusal(
             codes.SNAPSHOT_MISSING,
             " ".join([f"{self.location.directory} has no usable backup.", *self.warnings]).rstrip("."),

@@ -36,10 +36,10 @@ class Identity(t.NamedTuple):
 NO_IDENTITY = Identity("", str)
 
 
-def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[str]) -> Snapshot:
-    """Adds an encrypted copy of a verified snapshot to a backup directory, and returns that copy.
+def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[str], **fields: str) -> Snapshot:
+    """Adds an encrypted copy of a verified snapshot to a backup directory, with further `fields` in its record.
 
-    The plain file stays. If it is a stored backup, the copy gets its name. Raises Refused and OSError.
+    Returns the copy, which has the name of the plain file if that is a stored backup. Raises Refused and OSError.
     """
     name = parse_backup_name(os.path.basename(snapshot.path)) or name_backup(snapshot, directory)
     with staging_file(directory, snapshot.size) as path, ThreadPoolExecutor(1) as worker:
@@ -53,7 +53,7 @@ def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[s
             "origin": content.origin if content else "",
         }
         encrypted = snapshot._replace(path=path, sha256=encrypting.result(), size=os.path.getsize(path))
-        return store_snapshot(encrypted, directory, ENCRYPTED_EXTENSION, name, **details)
+        return store_snapshot(encrypted, directory, ENCRYPTED_EXTENSION, name, **details, **fields)
 
 
 def _encrypt(source: str, target: str, recipients: t.Sequence[str]) -> str:

@@ -40,8 +40,8 @@ _FORMAT = StoredFormat(
 class Record(t.NamedTuple):
     """The stored metadata that identifies a snapshot or cannot be read from it.
 
-    An encrypted backup also has its `recipients`, `raft_index`, `key_count` and `origin`. One that is the result of a
-    point-in-time restore has `replay`.
+    An encrypted backup also has its `recipients`, `raft_index`, `key_count` and `origin`, and a saved history its
+    `key_digest`. One that is the result of a point-in-time restore has `replay`.
     """
 
     sha256: str
@@ -58,6 +58,7 @@ class Record(t.NamedTuple):
     replay: ReplayOrigin | None = None
     is_stale: bool | None = None
     origin: str | None = None
+    key_digest: str | None = None
 
     def apply_to(self, snapshot: Snapshot) -> Snapshot:
         """Returns the snapshot with this record's metadata, or unchanged if their checksums differ."""
@@ -166,6 +167,7 @@ def _parse_record(fields: Fields) -> Record:
         replay=parse_replay(_optional_field(fields, "replay", dict)),
         is_stale=_optional_field(fields, "is_stale", bool),
         origin=_optional_field(fields, "origin", str),
+        key_digest=_optional_field(fields, "key_digest", str),
     )
     if record.taken_at is not None:
         parse_time(record.taken_at)  # Raises ValueError if retention could not use it.

@@ -170,21 +170,23 @@ def test_without_variables_the_history_is_saved_and_undoes_a_deletion_and_an_ove
     assert not history.exists()
 
     listing = play_in_shell(site, "restore_keys", "-vvv", backup_keep=1)
-    compact(site)
     assert sorted(path.suffix for path in history.iterdir()) == [".age", ".json"]
     assert (backups(site), str(min(saved)) in listing.split()) == (saved, True)
-    identity = re.search(r"-e etcd_cluster_backup_identity=", listing)[0] + str(key.identity)
-    (command,) = undo_commands(listing, "restore_revision")
-    output = run_in_shell(site, f"{command} {identity}")
+    command, search = undo_commands(listing, "restore_revision")
+    output = run_in_shell(site, command)
     assert values(site, "/unsaved/") == numbered("/unsaved/")
-    assert not reports_a_change(run_in_shell(site, f"{command} {identity}"))
 
-    (search,) = undo_commands(listing, "--check")
-    search = f"{search.replace('=KEY', '=/setting')} {identity}"
+    search = search.replace("=KEY", "=/setting")
     mistake = re.findall(r"^ +(\d+) +put +- +/setting$", run_in_shell(site, search), re.MULTILINE)[-1]
     undo = f"-e etcd_cluster_restore_revision={int(mistake) - 1} -e etcd_cluster_accept=keys_differ"
-    output += run_in_shell(site, search.replace("--check", undo))
+    output += run_in_shell(site, f"{search.replace('--check', '')} {undo}")
     assert values(site, "/setting") == {"/setting": VALUE}
+
+    delete(site, "/unsaved/")
+    compact(site)
+    (command,) = undo_commands(run_in_shell(site, command, succeeds=False), "backup_identity=FILE")
+    output += run_in_shell(site, command.replace("=FILE", f"={key.identity}"))
+    assert values(site, "/unsaved/") == numbered("/unsaved/")
     assert leaks(listing + output, {**SECRETS, key.secret: "the identity"}) == {}
 
 

@@ -13,9 +13,9 @@ from ...keys.restore import count_text, describe_key_count
 from ...options.variables import PREFIX
 from ...output.lines import table, wrap
 from ...records.keys import DeletionData, HiddenData, SearchData
-from ...refusals.refusal import KEYS_DIFFER, UNMATCHED_PATTERN
+from ...refusals.refusal import KEYS_DIFFER
 from ..run.state import Run
-from .key_commands import omitted_lines, restore_command, source_file
+from .key_commands import accepted_codes, omitted_lines, restore_command, source_file
 
 USE_OLDER_BACKUP = "For an earlier one, use an older backup."
 _PATTERNS_IN_ROW = 3
@@ -35,6 +35,8 @@ class Scope(t.NamedTuple):
     if_earlier: str
     # The revision of the compaction with which the writes begin, or 0.
     compacted: int = 0
+    # The last revision of a history, or 0.
+    last_revision: int = 0
 
 
 def since_backup(run: Run) -> Scope:
@@ -42,10 +44,12 @@ def since_backup(run: Run) -> Scope:
     return Scope(run.options["restore_from"], "since the backup", "entry", "restore_until", if_earlier)
 
 
-def in_history(file: str, first_revision: int) -> Scope:
+def in_history(file: str, first_revision: int, last_revision: int) -> Scope:
     if_earlier = "This deletion began before the history. List it with an older backup."
     compacted = first_revision if first_revision > 1 else 0
-    return Scope(file, "in the snapshot's history", "revision", "restore_revision", if_earlier, compacted)
+    return Scope(
+        file, "in the snapshot's history", "revision", "restore_revision", if_earlier, compacted, last_revision
+    )
 
 
 def search_text(run: Run, search: SearchData) -> str:
@@ -59,8 +63,11 @@ def search_text(run: Run, search: SearchData) -> str:
 
 
 def lists_deletions(run: Run) -> bool:
-    """Returns whether the plan of a key restore lists deletions. With a target, the user has already chosen one."""
-    return run.check_mode and not (run.options["restore_until"] or run.options["restore_revision"])
+    """Returns whether the plan of a key restore lists deletions. With an earlier target, the user has chosen one."""
+    if not run.check_mode or run.options["restore_until"]:
+        return False
+    revision = run.options["restore_revision"]
+    return not revision or run.source.get("is_live") or int(revision) == run.snapshot["snapshot"]["revision"]
 
 
 def deletions_text(run: Run, search: SearchData) -> str:
@@ -110,14 +117,8 @@ def _group_lines(run: Run, scope: Scope, search: SearchData) -> t.Iterator[str]:
         for note in _group_caveats(scope, group, groups):
             yield from wrap(note, "    # ", "    # ")
         if group["until"] is not None:
-            variables = {"accept": ",".join(_accepted_codes(group)), scope.variable: group["until"]}
+            variables = {"accept": accepted_codes(group["patterns"]), scope.variable: group["until"]}
             yield f"    {restore_command(run, scope.source, group['patterns'], variables)}"
-
-
-def _accepted_codes(group: DeletionData) -> list[str]:
-    """Returns the refusal codes that the command for a group of deletions accepts."""
-    # Some of a group's requests may have deleted nothing, or only keys that were created after the group began.
-    return [UNMATCHED_PATTERN] if len(group["patterns"]) > 1 else []
 
 
 def _group_row(number: int, group: DeletionData) -> tuple[str, ...]:
@@ -139,7 +140,7 @@ def _group_caveats(scope: Scope, group: DeletionData, groups: t.Sequence[Deletio
     if scope.compacted and group["until"] < min(scope.compacted + NEAR, group["last_index"] - 1):
         yield "The history begins just before this series. Any keys that it had deleted by then need a backup."
     if group["pending"]["count"]:
-        accepted = ",".join([*_accepted_codes(group), KEYS_DIFFER])
+        accepted = accepted_codes(group["patterns"], [KEYS_DIFFER])
         yield (
             f"Marked for deletion, and waiting for finalizers: {describe_key_count(group['pending'])}. To rescue such "
             f"objects, add -e etcd_cluster_accept={accepted}. If the deletion goes on, list it again when it is done."
@@ -169,7 +170,8 @@ def _hidden_lines(run: Run, scope: Scope, hidden: HiddenData) -> t.Iterator[str]
     yield from wrap(f"{summary} in {places}. To see them, select their keys in check mode:")
     # A directory would need a target, with which check mode lists no deletions.
     source = source_file(run) if scope.source == run.options["restore_from"] else scope.source
-    yield f"    {restore_command(run, source, hidden['patterns'][:1], {}, '--check')}"
+    variables = {"restore_revision": scope.last_revision}
+    yield f"    {restore_command(run, source, hidden['patterns'][:1], variables, '--check')}"
 
 
 def writes_text(scope: Scope, search: SearchData) -> str:

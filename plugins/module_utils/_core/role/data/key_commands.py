@@ -13,6 +13,7 @@ from ...keys.restore import count_writes, describe_key_count
 from ...options.command_line import extra_variable
 from ...output.lines import wrap
 from ...records.keys import ConflictData, LostPutsData, Outcomes
+from ...refusals.refusal import UNMATCHED_PATTERN
 from ..run.state import Run
 
 
@@ -48,10 +49,29 @@ def omitted_lines(run: Run) -> list[str]:
     return wrap(f"Add these arguments of this run, which are not shown because they may hold secrets: {omitted}.")
 
 
+def accepted_codes(patterns: t.Sequence[str], accepted: t.Iterable[str] = ()) -> str:
+    """Returns etcd_cluster_accept for a command that restores a state which this run has not read."""
+    # The keys of some patterns may not exist in that state.
+    is_list = sum(not pattern.startswith(EXCEPT) for pattern in patterns) > 1
+    return ",".join(dict.fromkeys([*accepted, UNMATCHED_PATTERN] if is_list else accepted))
+
+
+def with_identity_text(run: Run) -> str:
+    """Returns the command that repeats this run at its revision, with a placeholder for the identity."""
+    options = run.options
+    variables = {"restore_revision": options["restore_revision"], "accept": ",".join(options["accept"])}
+    arguments = extra_variable("backup_identity", "FILE")
+    if run.check_mode:
+        arguments.append("--check")
+    command = restore_command(run, options["restore_from"], options.get("restore_keys", []), variables, *arguments)
+    title = "To read the saved history instead, with the private key in FILE:"
+    return "\n".join(["", title, f"    {command}", *omitted_lines(run), ""])
+
+
 def later_puts_text(run: Run, lost: LostPutsData) -> str:
     """Returns the command that repeats this run with the puts since the backup, and what even that leaves out."""
     options = run.options
-    variables = {"restore_until": lost["until"], "accept": ",".join(options["accept"])}
+    variables = {"restore_until": lost["until"], "accept": accepted_codes(options["restore_keys"], options["accept"])}
     command = restore_command(run, options["restore_from"], options["restore_keys"], variables)
     note = "Keys that were deleted before that entry do not return."
     if lost["left"]["count"]:

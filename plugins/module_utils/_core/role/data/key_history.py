@@ -23,6 +23,10 @@ TIME_IS_SHORT = (
     "next compaction, which Kubernetes requests every five minutes. Run this now without --check. It does not change "
     "the cluster."
 )
+_ENCRYPTED = (
+    "It is encrypted, so the commands read the running cluster until that compacts their revision. After that, add "
+    "-e etcd_cluster_backup_identity=FILE with a private key."
+)
 _WITHOUT_REVISION = (
     "Without etcd_cluster_restore_revision and etcd_cluster_restore_keys, the playbook lists the deletions."
 )
@@ -77,20 +81,20 @@ def history_text(run: Run, file: str, history: KeyHistoryData) -> str:
     text = "\n".join(
         ["", *wrap(f"The history in {file} reaches from {reach}, to revision {history['last_revision']}.")]
     )
-    scope = deletions.in_history(file, history["first_revision"])
+    scope = deletions.in_history(file, history["first_revision"], history["last_revision"])
     text += "\n" + deletions.report(run, scope, history, f"It has no such deletion. {deletions.USE_OLDER_BACKUP}")
     if history["writes"]:
         text += deletions.writes_text(scope, history)
     return text
 
 
-def saved_text(run: Run, file: str) -> str:
+def saved_text(run: Run, file: str, revision: int) -> str:
     """Returns what else the user must know about a snapshot that was saved for its history."""
     lines = [
         "To list the writes to an overwritten key:",
-        f"    {restore_command(run, file, ['KEY'], {}, '--check')}",
+        f"    {restore_command(run, file, ['KEY'], {'restore_revision': revision}, '--check')}",
         *wrap("The snapshot keeps the history through later compactions. Retention ignores it, so delete it yourself."),
     ]
     if run.options["backup_recipients"] and not run.options["backup_identity"]:
-        lines += wrap("It is encrypted. To each command, add -e etcd_cluster_backup_identity=FILE with a private key.")
+        lines += wrap(_ENCRYPTED)
     return "\n".join(lines)

@@ -235,6 +235,8 @@ def conflict_failure(run: Run, found: t.Sequence[ConflictData]) -> Failure | Non
 
 def _source_text(run: Run) -> str:
     """Returns the backup's path, followed by its host unless it is on the controller."""
+    if run.source.get("is_live"):
+        return "the running cluster's history"
     host = run.source["host"]
     if host:
         return f"{run.options['restore_from']} on {host}"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import shlex
 import typing as t
 
+from ...archive.choice import other_tool_refusal
 from ...archive.histories import ClusterHistories
 from ...archive.listing import Location, listing_text
 from ...backup.point_in_time import END
@@ -73,6 +74,10 @@ def no_snapshot_refusal(run: Run, on_controller: Listing, on_hosts: t.Mapping[st
     """
     backups = _available_backups(run, on_controller, on_hosts)
     path = run.options.get("restore_from")
+    in_directory = {host: usable for host, listing in on_hosts.items() if (usable := listing.get("usable"))}
+    if in_directory:
+        host = max(in_directory, key=lambda host: in_directory[host]["revision"])
+        return other_tool_refusal(f"{path} on {host}", in_directory[host])
     if path:
         code = codes.SNAPSHOT_MISSING
         message = f"{path} is neither on the controller, nor a file on {', '.join(on_hosts)}"

@@ -10,6 +10,7 @@ import stat
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import key_restore
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import catalog
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import append_checksum
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import snapshot_data
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys import spool
@@ -90,6 +91,65 @@ def test_with_recipients_only_an_encrypted_file_remains(tmp_path, has_identity):
     assert [path.suffix for path in files_in(tmp_path / "backups")] == [".age", ".json"]
     assert ("etcd_cluster_backup_identity" in "".join(step.shown)) != has_identity
     assert step.result["history"]["last_revision"] == read_snapshot(str(SNAPSHOT)).revision
+
+
+def with_deletion(value=b"value"):
+    """Returns a history whose revision 2 has the key that revision 3 has deleted."""
+    history = StoredHistory()
+    history.put("/orders/1", value=value)
+    history.delete("/orders/1")
+    return history
+
+
+def serving_history(history, path):
+    append_checksum(history.save(path))
+    return {"snapshot": snapshot_data(read_snapshot(str(path))), "staged_file": str(path)}
+
+
+@pytest.fixture
+def undo(tmp_path):
+    """Saves an encrypted history, and verifies the source of its printed command against a later cluster."""
+    recipients = [new_key(tmp_path / "identity.txt").recipient]
+    saved = save(
+        tmp_path / "backups", serving_history(with_deletion(), tmp_path / "1.db"), backup_recipients=recipients
+    )
+    command, _overwritten = commands_in("\n".join(saved.shown))
+    variables = dict(word.removeprefix("etcd_cluster_").split("=") for word in shlex.split(command) if "=" in word)
+
+    def verify(live, **options):
+        run = Run("restore_keys", **{**variables, "restore_keys": [variables["restore_keys"]], **options})
+        answers = {"member_keys save": serving_history(live, tmp_path / "2.db")}
+        return Recorder(run.context()._variables, answers, {}, 0, ignore_errors=True).run("restore_source.verify")
+
+    return verify
+
+
+@pytest.mark.parametrize("identity", ["", "/kept/elsewhere"])
+def test_without_the_identity_the_printed_command_reads_the_cluster(undo, identity):
+    live = with_deletion()
+    live.put("/later")
+    step = undo(live, backup_identity=identity)
+    assert (step.outcome, step.result["is_live"], [call.host for call in step.calls]) == ("ok", True, ["h1"])
+
+
+def compacted():
+    history = with_deletion()
+    history.compact()
+    return history
+
+
+@pytest.mark.parametrize("live", [compacted(), with_deletion(b"of a cluster with the same ID"), StoredHistory()])
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_if_the_cluster_lacks_that_history_the_command_includes_the_identity(undo, live, check_mode):
+    step = undo(live, check_mode=check_mode)
+    (command,) = commands_in(step.shown[-1])
+    assert (step.outcome, "--check" in command) == ("identity_unusable", check_mode)
+    assert {"etcd_cluster_backup_identity=FILE", "etcd_cluster_restore_revision=2"} <= set(shlex.split(command))
+
+
+def test_the_cluster_stands_in_only_for_a_revision(undo):
+    step = undo(with_deletion(), restore_revision="")
+    assert (step.outcome, step.calls) == ("identity_unusable", [])
 
 
 def test_an_encrypting_cluster_needs_its_recipients(tmp_path, monkeypatch):
@@ -198,9 +258,12 @@ def test_the_collectors_of_the_history_and_of_the_wal_count(in_history, in_wal, 
     assert ((step.outcome, len(step.warnings)), step.args("member_keys search")["revision"]) == (expected, 3)
 
 
-def test_check_mode_lists_the_deletions_and_writes_in_the_history():
+@pytest.mark.parametrize(("revision", "is_live"), [("", False), ("4", False), ("3", True)])
+def test_check_mode_lists_the_deletions_and_writes_in_the_history(revision, is_live):
     writes = [{"index": 12, "action": "put", "user": "", "target": "/sample/a"}]
-    step = plan(selecting("h3", check_mode=True), history={**HISTORY, "writes": writes, "write_count": 1})
+    run = selecting("h3", check_mode=True, restore_revision=revision)
+    run.shared["snapshot"]["is_live"] = is_live
+    step = plan(run, history={**HISTORY, "writes": writes, "write_count": 1})
     (command,) = commands_in(step.shown[1])
     assert "etcd_cluster_restore_revision=14" in command.split()
     assert ["12", "put", "-", "/sample/a"] in map(str.split, step.shown[1].splitlines())

@@ -7,6 +7,7 @@ import os
 import shlex
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import EXCEPT
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import protections
 
@@ -333,6 +334,12 @@ def test_only_a_named_state_or_consent_leaves_later_puts_out(options, expected):
 def test_the_puts_that_the_command_lacks_are_named():
     step = plan_with_lost_puts({**LOST, "left": {"count": 1, "names": ["/sample/left"]}})
     assert "/sample/left" in step.shown[-1]
+
+
+@pytest.mark.parametrize(("second", "is_accepted"), [("/sample/b", True), (f"{EXCEPT}/sample/b", False)])
+def test_the_command_for_later_puts_allows_a_pattern_without_keys_in_that_state(second, is_accepted):
+    (command,) = commands_in(plan_with_lost_puts(restore_keys=["/sample/*", second]).shown[-1])
+    assert ("etcd_cluster_accept=unmatched_pattern" in shlex.split(command)) == is_accepted
 
 
 @pytest.mark.parametrize(("keys", "words"), [(LOST["keys"], "at least 1 key"), (NO_KEYS, "more than 10000")])

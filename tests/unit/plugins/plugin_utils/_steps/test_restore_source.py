@@ -5,14 +5,18 @@
 
 from __future__ import annotations
 
+import gzip
 import os
 import shutil
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshot_refusals import damaged
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
-from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import controller
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import controller, restore_source
 
 from tests.support.accepted_codes import all_codes_but
 from tests.support.module_results import refused
@@ -130,6 +134,50 @@ def test_an_encrypted_file_is_decrypted_into_the_temporary_directory(identity, o
     step = verify(tmp_path / "monday.db.age", backup_identity=identity)
     assert (step.outcome, "/plaintext/" in step.result.get("file", "/plaintext/")) == (outcome, True)
     assert step.result.get("is_encrypted", False) == (outcome == "ok")
+
+
+def test_a_damaged_encrypted_file_is_refused_as_such(tmp_path, monkeypatch):
+    (tmp_path / "monday.db.age").write_text("age-encryption.org/v1")
+
+    def decrypt(*_arguments):
+        raise Refused(damaged("monday.db.age", "it is truncated"))
+
+    monkeypatch.setattr(restore_source, "decrypt_into", decrypt)
+    assert verify(tmp_path / "monday.db.age").outcome == "snapshot_damaged"
+
+
+@pytest.fixture
+def other_tool(tmp_path):
+    """A directory as Kubespray leaves it, with a later snapshot that is truncated. Returns the usable file."""
+    content = SNAPSHOT.read_bytes()
+    files = {"etcd-1/snapshot.db": content, "etcd-2/snapshot.db": content[:-32], "etcd-1/member/snap/01.snap": b"x"}
+    for name, data in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_bytes(data)
+    return tmp_path / "etcd-1/snapshot.db"
+
+
+@pytest.mark.parametrize("until", ["", "end"])
+@pytest.mark.parametrize("is_packed", [False, True])
+def test_another_tools_directory_is_refused_with_its_usable_snapshot(tmp_path, other_tool, until, is_packed):
+    if is_packed:
+        other_tool = other_tool.rename(f"{other_tool}.gz")
+        other_tool.write_bytes(gzip.compress(other_tool.read_bytes()))
+    step = verify(tmp_path, restore_until=until)
+    arguments = ["-e", f"etcd_cluster_restore_from={other_tool}"]
+    assert (step.outcome, step_of(step.result).replace(",", "").split()[1:3]) == ("snapshot_missing", arguments)
+    assert verify(other_tool).outcome == "ok"
+
+
+def test_a_directory_on_a_host_is_refused_with_the_latest_usable_snapshot(tmp_path, other_tool):
+    def listing(call):
+        if call.host == "h1":
+            return {"usable": {"path": "/older.db", "revision": 3}}
+        return member_backups.list_backups(path=str(tmp_path), count_keys=call.args["count_keys"])
+
+    step = verify("/only/on/hosts", {"member_backups": listing})
+    arguments = ["-e", f"etcd_cluster_restore_from={other_tool}"]
+    assert (step.outcome, step_of(step.result).replace(",", "").split()[1:3]) == ("snapshot_missing", arguments)
 
 
 def test_the_temporary_directory_is_deleted(monkeypatch):
