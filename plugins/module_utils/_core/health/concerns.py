@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..member.advised_changes import possible_step
 from ..refusals import alarms, terms
 from ..refusals.advice import Advice, Text, advise
 from ..refusals.duplicates import check_endpoints_distinct
@@ -50,7 +51,7 @@ def find_concerns(cluster: Cluster, expiring: t.Iterable[ExpiringCertificate] = 
     """Returns the cluster's health problems, the most severe first, followed by expiring certificates."""
     findings: list[Finding] = []
     for find in _FINDERS:
-        findings += find(cluster)
+        findings += (finding._replace(next_step=possible_step(cluster, finding.next_step)) for finding in find(cluster))
     renew = Advice(_RENEW, foreign="Renew it with the tool that manages the cluster.")
     findings += (Finding("certificate_expires", line, renew) for line in expiry_lines(expiring))
     return tuple(findings)

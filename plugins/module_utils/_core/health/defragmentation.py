@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..member.advised_changes import possible_step
 from ..member.identity import Identity
 from ..member.plan import Plan, Verdict
 from ..member.rolling.leadership import not_ready_reason
@@ -129,7 +130,7 @@ def check_all_ready(cluster: Cluster) -> Refusal | None:
     if not remedy:
         first_unhealthy = next(iter(unhealthy))
         bring_back = terms.or_removal(advise("Bring it back ({}).", terms.START), first_unhealthy)
-        remedy = in_order(bring_back, "Then run this again.")
+        remedy = in_order(possible_step(cluster, bring_back), "Then run this again.")
     return Refusal(
         codes.MEMBER_UNHEALTHY,
         f"cannot defragment while a member is unhealthy: {details}; {quorum}, and each member is unavailable while it "

@@ -94,9 +94,9 @@ def not_last_voter(cluster: Cluster, target: Member) -> Refusal | None:
     return Refusal(
         codes.LAST_MEMBER,
         f"cannot remove {target.label}: it is the only voting member, so removing it would destroy the cluster",
-        advise(
-            "Add another member first ({}). To decommission the cluster, stop etcd and delete its data directory.",
-            terms.ADD_MEMBER,
+        in_order(
+            advise("Add another member first ({}).", terms.ADD_MEMBER),
+            "To decommission the cluster, stop etcd and delete its data directory.",
         ),
         before=quorum_of(cluster),
         after=Quorum(0, 0),

@@ -90,7 +90,10 @@ def removal(member: Member) -> Advice:
     member_id = f"0x{member.member_id:x}"
     # An unstarted member has no name.
     target = member.name or member_id
-    return Advice(f'etcd_member with state: absent, member_id: "{member_id}"', playbook("remove", member=target))
+    return Advice(
+        Command(f'etcd_member with state: absent, member_id: "{member_id}"', remedy.REMOVE, (member_id,)),
+        playbook("remove", member=target),
+    )
 
 
 def or_removal(step: Text, member: Member) -> Advice:
@@ -101,7 +104,7 @@ def or_removal(step: Text, member: Member) -> Advice:
 def promotion(member: Member) -> Advice:
     """Returns the task, the playbook or the etcdctl command that promotes the learner."""
     return Advice(
-        "etcd_member with state: promoted",
+        Command("etcd_member with state: promoted", remedy.PROMOTE, (f"0x{member.member_id:x}",)),
         playbook("deploy") + ", with its host in the group",
         manual_promotion(f"{member.member_id:x}"),
     )
@@ -150,7 +153,10 @@ CHECK_FIRST_START = Advice(
     FIRST_START + ".",
 )
 ADD_MEMBER = unless_managed_elsewhere(
-    Advice("etcd_member with state: present, then state: promoted", "quorum.etcd.deploy, with a new host in the group")
+    Advice(
+        Command("etcd_member with state: present, then state: promoted", remedy.ADD),
+        "quorum.etcd.deploy, with a new host in the group",
+    )
 )
 REPLACE_CAS = unless_managed_elsewhere(playbook("rotate_certificates", rotate_ca="true", accept="ca_lost"))
 IF_CAS_ARE_LOST = advise("If the CA keys are lost, replace the CAs with {}.", REPLACE_CAS)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._core.health import disks
+from ..._core.member.advised_changes import with_possible_advice
 from ..._core.member.decision import peer_urls_to_explain, plan, target_of
 from ..._core.member.plan import ABSENT, STOPPABLE, Goal
 from ..._core.member.preview import with_check_mode_advice
@@ -31,11 +32,11 @@ def explain(pool: EndpointPool, cluster: Cluster, goal: Goal, refusal: Refusal, 
         cluster = with_slow_disks(pool, cluster)
         disk_refusal = _explained_by_disk(cluster, goal, refusal)
         if disk_refusal:
-            return Explanation(disk_refusal, cluster)
+            return Explanation(with_possible_advice(cluster, disk_refusal, goal.accept), cluster)
     refusal = _explained_by_probes(pool, cluster, goal, refusal)
     if check_mode:
         refusal = with_check_mode_advice(cluster, goal, refusal)
-    return Explanation(refusal, cluster)
+    return Explanation(with_possible_advice(cluster, refusal, goal.accept), cluster)
 
 
 def _explained_by_disk(cluster: Cluster, goal: Goal, refusal: Refusal) -> Refusal | None:

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import Advice, Text, advise
+from ...refusals.advice import Advice, Text, advise, either, in_order
 from ...refusals.quorum import (
     check_vote_not_lost,
     describe_unhealthy,
@@ -58,11 +58,12 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
         return Refusal(
             codes.WOULD_LOSE_QUORUM,
             message,
-            advise(
-                "Writes stop while one of two voting members is down. Add a third member first ({}), or accept the "
-                "interruption ({}).",
-                terms.ADD_MEMBER,
-                terms.accept(codes.WOULD_LOSE_QUORUM),
+            in_order(
+                "Writes stop while one of two voting members is down.",
+                either(
+                    advise("Add a third member first ({}).", terms.ADD_MEMBER),
+                    advise("Accept the interruption ({}).", terms.accept(codes.WOULD_LOSE_QUORUM)),
+                ),
             ),
             before=before,
             after=after,
@@ -123,12 +124,12 @@ def unhealthy_remedy(cluster: Cluster, member: Member) -> Text:
     if not member.is_started or cluster.is_running(member.member_id):
         return check
     rejoin = advise(
-        " If its host has lost its data, stop etcd there, remove the old member first ({}), and join again with an "
+        "If its host has lost its data, stop etcd there, remove the old member first ({}), and join again with an "
         "empty data directory.",
         terms.removal(member),
     )
     # The playbooks inspect the host's data.
-    return check + Advice(rejoin, "")
+    return in_order(check, Advice(rejoin, ""))
 
 
 def no_such_member(cluster: Cluster, identity: Identity) -> Refusal:
