@@ -138,7 +138,7 @@ def latest_source(later: t.Sequence[KnownState], known: t.Sequence[KnownState]) 
     for latest in later:
         of_cluster = [state for state in sources if state.is_same_cluster(latest)]
         best = max(of_cluster, key=lambda state: (state.raft_index, state.revision, not state.host), default=None)
-        logs = [state for state in later if state.kind == WAL and state.is_same_cluster(latest)]
+        logs = [state for state in later if state.kind == WAL and state.raft_index and state.is_same_cluster(latest)]
         if not (best and (logs or _contains(best, latest))):
             continue
         last_index = max(state.raft_index for state in (best, *logs))
@@ -184,6 +184,8 @@ def _repair_step(latest: KnownState, source: t.Mapping[str, str]) -> Text:
         return ""
     if latest.kind == DATABASE:
         return advise("Use another member's data, or that database if it is intact ({}).", terms.RECOVER)
+    if latest.kind == WAL and not latest.raft_index:
+        return "That WAL cannot be read. If another host has the cluster's data, add it to the group."
     if latest.kind == WAL:
         return (
             "To keep them, save another member's data (etcd_data_dir_snapshot), and restore that snapshot to its end."

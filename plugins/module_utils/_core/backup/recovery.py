@@ -101,8 +101,10 @@ def _plan_with_quorum(cluster: Cluster, hosts: t.Sequence[SurvivingData], consen
         name = damaged[0]
         step = advise("The data of {} is damaged. Rebuild it from the others ({}).", name, terms.rebuild(name))
     else:
+        # A playbook would try to start the damaged members too.
+        start = advise("Start the stopped members ({}).", _START_EACH if damaged else terms.START)
         step = in_order(
-            advise("Start the stopped members ({}).", terms.START),
+            start if any(host.can_start for host in unhealthy) else "",
             advise("Rebuild those that have lost their data ({}).", terms.rebuild(terms.NAME)),
         )
     message = f"the cluster {hex_id(cluster.cluster_id)} has quorum, so there is nothing to recover"

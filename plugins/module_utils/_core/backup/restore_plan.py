@@ -135,7 +135,8 @@ def _check_overwrite(
     """Refuses to replace an existing cluster's data unless the user confirms the cluster name."""
     if overrides.confirms_loss:
         return None
-    stopped = [host for host in unrestored if host.data_dir.state == DATA and not host.is_running]
+    # The state comes from the WAL. Only a readable database has a version.
+    stopped = [host for host in unrestored if host.data_dir.cluster_version and not host.is_running]
     start_advice = ""
     if stopped:
         start_advice = f"Starting {host_names(stopped)} loses no data, so try that first. "

@@ -107,6 +107,9 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     if directory or (may_lack_promotions and not all_members_work):
         members = (directory or read_data_directory(data_dir, wal_dir)).members or members
     wal_span = read_span(data_dir, wal_dir) if request.get("wal_span") or not is_running else None
+    if directory and directory.last_index is None:
+        # The span ignores checksums, and no restore can replay this WAL.
+        wal_span = None
     return {
         "pid": service.pid,
         "frozen": process_state == "T",

@@ -13,7 +13,7 @@ from ...backup.checkpoints import Checkpoint
 from ...backup.point_in_time import END, NO_LOG, Candidate, Choice
 from ...output.lines import wrap
 from ...records.cluster import MemberProgress
-from ...records.snapshots import ArchiveData, Bundle, ReplayOrigin
+from ...records.snapshots import ArchiveData, Bundle, LogData, ReplayOrigin
 from ...refusals.refusal import Refusal
 from ...state.hosts import ABSENT, EMPTY, STAGED
 from ..run.state import Run
@@ -58,7 +58,7 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     backup = point_in_time.Backup(run.snapshot_contents["raft_index"], snapshot["cluster_id"], members, term)
     logs = []
     for host in run.everywhere:
-        logs += [(host.host, log) for log in host.logs["logs"]]
+        logs += [(host.host, log) for log in _readable_logs(host)]
     # Copying keys loses no write, so it may always use a WAL that a restore has set aside.
     again = bool(run.options["restore_again"]) or run.operation.copies_keys
     archived = []
@@ -79,9 +79,14 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     return choice._replace(candidates=ordered)
 
 
+def _readable_logs(host: Run) -> list[LogData]:
+    """Returns a host's WALs, without those that are so damaged that nothing shows how far they have reached."""
+    return [log for log in host.logs["logs"] if log["last_index"] or log["commit"]]
+
+
 def _has_wal_or_nothing(host: Run, backup: point_in_time.Backup) -> bool:
     """Returns whether a host has a readable WAL of the backup's cluster, or no part of a member's data."""
-    has_wal = any(point_in_time.is_same_cluster(backup, log) and not log["suffix"] for log in host.logs["logs"])
+    has_wal = any(point_in_time.is_same_cluster(backup, log) and not log["suffix"] for log in _readable_logs(host))
     return has_wal or host.observed["host"]["data_dir"]["state"] in (ABSENT, EMPTY, STAGED)
 
 

@@ -195,6 +195,11 @@ def test_a_host_without_a_binary_is_passed_over():
     assert [call.host for call in wal_calls(apply(run))] == ["h2"]
 
 
+def test_the_backup_is_not_the_end_of_wals_that_cannot_be_read():
+    step = apply(replaying(ends=(0, 0, 0), last_term=0))
+    assert (step.outcome, wal_calls(step)) == ("wal_incomplete", [])
+
+
 def test_a_wal_that_ends_earlier_is_offered_but_not_used():
     step = apply(replaying(ends=(20, 20, 12)), h1=GAP, h2=refused("wal_mismatch"))
     assert (step.outcome, len(step.calls)) == ("wal_incomplete", 2)

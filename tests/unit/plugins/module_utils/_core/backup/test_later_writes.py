@@ -194,3 +194,9 @@ def test_source_is_a_whole_command_for_another_playbook():
 
     assert ["quorum.etcd.restore" in playbook_step(refusal) for refusal in steps] == [False, True]
     assert source_step({}, "restore") == ""
+
+
+def test_no_replay_and_no_saving_of_an_unreadable_wal_is_advised():
+    later = [state(WAL, 0)]
+    source = latest_source(later, [RESULT._replace(restore_from="result"), *later])
+    assert (source, "etcd_data_dir_snapshot" in playbook_step(later_writes_refusal(later, source, []))) == ({}, False)

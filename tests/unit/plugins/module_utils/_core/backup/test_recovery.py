@@ -146,6 +146,21 @@ def test_committed_entries_in_damaged_data_are_counted():
     assert "m1 has 40 more" in recovery_text([left("m1", 142, damaged=("a page is zeroed",)), left("m2")], [])
 
 
+@pytest.mark.parametrize(
+    ("hosts", "has_start", "has_deploy"),
+    [
+        ([blank("m4"), blank("m5")], False, False),
+        ([left("m4", damaged=("no database",)), left("m5", damaged=("no database",))], False, False),
+        ([left("m4"), left("m5", damaged=("no database",))], True, False),
+        ([left("m4"), left("m5")], True, True),
+    ],
+)
+def test_with_a_quorum_only_intact_members_are_told_to_start(hosts, has_start, has_deploy):
+    observed = cluster(healthy("m1"), healthy("m2"), healthy("m3"), dead("m4"), dead("m5"))
+    step = playbook_step(recover(observed, hosts, Consent()))
+    assert ("Start" in step, "quorum.etcd.deploy" in step) == (has_start, has_deploy)
+
+
 def test_a_cluster_with_a_quorum_is_left_alone():
     observed = cluster(healthy("m1"), healthy("m2"), dead("m3"))
     assert verdict([left("m1"), left("m2"), blank("m3")], observed=observed) == "quorum_alive"

@@ -59,7 +59,8 @@ def fresh(name: str, **facts) -> Host:
 
 def member(name: str, **facts) -> Host:
     """A host that runs with the data of the old cluster."""
-    return replace(fresh(name, data_dir=DataDir(DATA, id_of(name), CLUSTER_ID), is_running=True), **facts)
+    data_dir = DataDir(DATA, id_of(name), CLUSTER_ID, cluster_version="3.6.0")
+    return replace(fresh(name, data_dir=data_dir, is_running=True), **facts)
 
 
 def emptied(name: str) -> Host:
@@ -123,6 +124,12 @@ def test_only_a_start_that_can_help_is_advised(observed, stopped, named):
     hosts = (member(name, is_running=name not in stopped) for name in ("m1", "m2", "m3"))
     step = playbook_step(refusal(observed, *hosts))
     assert (re.findall(r"m\d", step), "Start" in step) == (named, bool(named))
+
+
+def test_a_member_without_a_readable_database_is_not_told_to_start():
+    destroyed = member("m1", data_dir=DataDir(DATA, id_of("m1"), CLUSTER_ID), is_running=False)
+    step = playbook_step(refusal(None, destroyed, member("m2", is_running=False), member("m3")))
+    assert re.findall(r"m\d", step) == ["m2"]
 
 
 def test_already_restored_cluster_is_unchanged():

@@ -81,6 +81,15 @@ def test_the_wal_has_the_promotion_that_the_database_lacks(disk, monkeypatch):
     assert [one["is_learner"] for one in evidence(disk)["members"]] == [False, True]
 
 
+def test_a_wal_with_a_wrong_checksum_has_no_span(disk):
+    assert evidence(disk)["wal_span"]
+    segment = next(disk.wal.iterdir())
+    content = bytearray(segment.read_bytes())
+    content[content.index(b"peerURLs")] ^= 1
+    segment.write_bytes(content)
+    assert evidence(disk)["wal_span"] is None
+
+
 def test_the_stored_members_are_looked_up(disk):
     assert list(evidence(disk)["unresolved"]) == ["n1", "n2"]
     assert ports.unresolved_names(["unix://socket"], 1) == {}
