@@ -101,7 +101,7 @@ def identity(path: str, action: t.Any) -> Identity:
     # Ansible Vault would otherwise decrypt the key for every increment.
     @functools.lru_cache(maxsize=None)
     def read(name: str) -> str:
-        if not os.path.isfile(name):
+        if not os.path.exists(name):
             raise LookupError("does not exist")
         try:
             return decode_keys(file_content(action._loader, os.path.abspath(name)))

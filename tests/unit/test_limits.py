@@ -40,7 +40,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host impor
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.stored_format import StoredFormat
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls import ca_directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils import _compat, _host_discovery, _inventory_variables
+from ansible_collections.quorum.etcd.plugins.plugin_utils import (
+    _compat,
+    _host_discovery,
+    _inventory_variables,
+    _plaintext,
+)
 
 ROOT = Path(__file__).resolve().parents[2]
 MIB = 2**20
@@ -62,6 +67,7 @@ READERS = {
     "mirror": lambda path: Release(os.path.dirname(path), "3.6.0", "amd64").provide("sha256:0", "", check=True),
     "release": lambda path: release_archive.unpack(mock.Mock(), path, os.path.dirname(path)),
     "controller's file": lambda path: _compat.file_content(DataLoader(), path),
+    "identity": lambda path: _plaintext.identity(path, mock.Mock(_loader=DataLoader())).read(path),
     "variables": lambda path: _inventory_variables._yaml_to_append(Path(path), {"a": 1}),
 }
 
