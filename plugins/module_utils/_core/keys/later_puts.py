@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import binascii
+import functools
 import typing as t
 from dataclasses import dataclass
 
@@ -47,6 +48,7 @@ class LaterPuts:
         self._keys_by_lease: dict[int, set[bytes]] = {}
         # Stands for all keys beyond MAX_KEYS.
         self._surplus: _Puts | None = None
+        self._selection_of = functools.lru_cache(maxsize=None)(Selection)
 
     def put(self, write: Write, value: bytes, lease: int) -> None:
         if write.is_terminating or not self._selection.matches(write.key):
@@ -111,7 +113,7 @@ class LaterPuts:
     def _is_part_of_deletion(self, puts: _Puts, entry: int, groups: t.Sequence[DeletionData]) -> bool:
         """Returns whether Kubernetes was deleting the object at a put's entry. That put is a mark or a status."""
         during = [group for group in groups if (group["until"] or 0) < entry < puts.deleted <= group["last_index"]]
-        is_covered = any(Selection(group["patterns"]).matches(puts.key) for group in during)
+        is_covered = any(self._selection_of(tuple(group["patterns"])).matches(puts.key) for group in during)
         return is_covered and self._layout.parse(puts.key) is not None
 
 

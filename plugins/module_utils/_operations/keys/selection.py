@@ -45,7 +45,7 @@ def select_keys(database: str, patterns: t.Sequence[str], dest: str, revision: i
     as an orphan.
     """
     selection = Selection(patterns)
-    unmatched = selection.patterns
+    matched = set()
     is_empty = True
     directory = os.path.dirname(dest)
     source = SourceReader(revision)
@@ -59,7 +59,7 @@ def select_keys(database: str, patterns: t.Sequence[str], dest: str, revision: i
             (newest,) = deque(versions, maxlen=1)
             if not newest.mod_revision:
                 continue
-            unmatched = [pattern for pattern in unmatched if not pattern.matches(key)]
+            matched.update(selection.including(key))
             if selection.matches(key):
                 by_creation.add(newest)
                 is_empty = False
@@ -68,7 +68,7 @@ def select_keys(database: str, patterns: t.Sequence[str], dest: str, revision: i
         with create_private_file(dest) as file:
             for record in by_creation.sorted():
                 write_record(file, record._replace(mod_revision=0))
-    return SelectedKeys([pattern.text for pattern in unmatched], source.managers)
+    return SelectedKeys([pattern.text for pattern in selection.patterns if pattern not in matched], source.managers)
 
 
 def _read_versions(
@@ -83,7 +83,7 @@ def _read_versions(
     def add(version: Version) -> None:
         nonlocal size
         source.add(version)
-        if source.is_later(version) or not selection.includes(version.key):
+        if source.is_later(version) or not selection.including(version.key):
             return
         fields = decode("KeyValue", version.read())
         created = 0 if version.is_deletion else fields["create_revision"]

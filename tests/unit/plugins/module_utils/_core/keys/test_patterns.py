@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import itertools
+import random
 import re
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import (
     Pattern,
+    Selection,
     covering_prefix,
     exact_pattern,
     patterns_text,
@@ -87,3 +89,32 @@ def test_a_shown_key_has_no_control_characters_and_can_be_selected():
 )
 def test_a_range_is_short_and_printable(key, end, text):
     assert range_text(key, end) == text
+
+
+@pytest.mark.parametrize("count", [0, 1, 3, 10, 150])
+def test_a_selection_agrees_with_each_of_its_patterns(count):
+    draw = random.Random(count)
+    for _round in range(10):
+        selection = Selection(draw.choices([*PATTERNS, *(f"*{text}" for text in PATTERNS)], k=count))
+        for key in KEYS:
+            assert set(selection.including(key)) == {pattern for pattern in selection.patterns if pattern.matches(key)}
+            for end in (b"\0", *(other for other in KEYS if other > key)):
+                overlaps = any(pattern.may_overlap(key, end) for pattern in selection.patterns)
+                assert selection.may_overlap(key, end) == overlaps
+
+
+@pytest.mark.parametrize("form", ["/app/pods/{}/key", "/app/pods/{}/*", "/app/*/{}/*", "*/{}/key", "*/pods/*/{}/*"])
+def test_a_key_is_tried_on_few_of_1000_patterns_and_exceptions(monkeypatch, form):
+    texts = [form.format(number) for number in range(1000)]
+    selection = Selection([*texts, *(f"!{text}" for text in texts[500:])])
+    keys = [form.format(number).replace("*", "/x/").encode() for number in range(2000)]
+    tried = []
+    for name in ("matches", "may_overlap"):
+        method = getattr(Pattern, name)
+        monkeypatch.setattr(Pattern, name, lambda *arguments, method=method: tried.append(1) or method(*arguments))
+
+    assert list(filter(selection.matches, keys)) == keys[:500]
+    assert not any(
+        selection.may_overlap(b"\1" + key, b"\2") for key in keys if not form.startswith("*") and "/*/" not in form
+    )
+    assert len(tried) <= 3 * len(keys)
