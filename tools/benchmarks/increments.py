@@ -56,7 +56,7 @@ def write_increments(host: ArchivingHost, count: int, writes: int, value_bytes: 
                 checkpoint=Checkpoint(index, 2, last_revision, 0, "", ""),
                 since=since,
             )
-            increment.store(header, b"".join(versions))
+            increment.store(header, versions)
         path = store.path(header.name.text)
         age.encrypt(path, f"{path}.age", [recipient])
         os.unlink(path)

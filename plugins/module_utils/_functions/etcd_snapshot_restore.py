@@ -192,7 +192,7 @@ def _plan_member(path: str, snapshot: Snapshot, goal: _Goal, passwords: _Passwor
     root_hash = _new_root_hash(passwords, password_match, snapshot_root_hash, cluster.cluster_id)
     with open_database(snapshot.path) as (read_at, _size, _in_use):
         content = read_content(read_at)
-        revoked = [lease for lease in read_leases(read_at) if lease.ttl < goal.min_lease_ttl]
+        revoked = sorted(lease for lease in read_leases(read_at) if lease.ttl < goal.min_lease_ttl)
     member = NewMember(
         snapshot,
         goal.name,

@@ -85,8 +85,7 @@ class _OtherSources:
         live = key_history.take_snapshot(step, snapshot_files.new_file()).path
         if not self._logged and any(state.kind == DATABASE for state in later):
             self._sources.append(read_history(live, self._selection, "", self._backup.revision))
-        present = read_history(live, self._selection, "").values()
-        lost = lost_values(self._sources, saved.values(), present, read_leases(live))
+        lost = lost_values(self._sources, saved, read_history(live, self._selection, ""), read_leases(live))
         if lost:
             step.show(later_sources.command_text(run, self._sources, lost))
         unread = later_sources.unread_refusal(run, self._unread, self._spans)

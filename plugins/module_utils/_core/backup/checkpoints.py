@@ -9,8 +9,11 @@ and the reverse. Every later revision then shifts, and with it the outcome of ea
 
 from __future__ import annotations
 
+import itertools
 import struct
 import typing as t
+
+from ..state.partitions import Partitions
 
 DELETED = 0
 VERSION = struct.Struct(">QQI")
@@ -51,14 +54,17 @@ class Version(t.NamedTuple):
 
 
 class Changes(t.NamedTuple):
-    """The packed versions that a database has between the revision `since` and a checkpoint, the oldest first."""
+    """The versions that a database has between the revision `since` and a checkpoint, the oldest first.
+
+    `versions` yields them in packed pieces.
+    """
 
     since: int
     checkpoint: Checkpoint
-    versions: bytes
+    versions: t.Iterable[bytes]
 
     def unpacked(self) -> t.Iterator[Version]:
-        return map(Version._make, VERSION.iter_unpack(self.versions))
+        return map(Version._make, itertools.chain.from_iterable(map(VERSION.iter_unpack, self.versions)))
 
 
 class Comparison(t.NamedTuple):
@@ -77,24 +83,24 @@ class NewestVersions:
 
     Versions after `read_until`, up to `compacted`, may be missing if they are deletions or were superseded by then.
     `following` is the first version after `end`, if any. If the versions have a gap, `start` moves to its end.
+    The empty `storage` gets the versions.
     """
 
-    def __init__(self, start: int, end: int, all_changes: t.Iterable[Changes]) -> None:
+    def __init__(self, start: int, end: int, all_changes: t.Iterable[Changes], storage: Partitions) -> None:
         self.start = start
         self.end = end
         self.has_gap = False
         self.read_until = 0
         self.compacted = 0
         self.following: Version | None = None
-        self.by_key: dict[int, Version] = {}
+        self._storage = storage
         self._reached = start
         for changes in all_changes:
             self._add(changes)
 
     def _add(self, changes: Changes) -> None:
-        """Adds the next changes, which may overlap the previous ones. After a gap, the earlier ones are dropped."""
+        """Adds the next changes, which may overlap the previous ones."""
         if changes.since > self._reached:
-            self.by_key.clear()
             self.has_gap = True
             self.start = changes.since
             self._reached = changes.since
@@ -105,8 +111,13 @@ class NewestVersions:
             if version.revision > self.end:
                 self.following = self.following or version
             elif version.revision > self._reached:
-                self.by_key[version.key] = version
+                self._storage.add(version.key, tuple(version))
         self._reached = max(self._reached, changes.checkpoint.revision)
+
+    def partitions(self) -> t.Iterator[dict[int, Version]]:
+        """Yields the newest versions by key, for one partition of the keys at a time."""
+        for versions in self._storage:
+            yield {version.key: version for version in map(Version._make, versions) if version.revision > self.start}
 
     @property
     def is_complete(self) -> bool:
@@ -174,17 +185,18 @@ def state_difference(original: Checkpoint, replayed: Checkpoint) -> str:
 
 def key_difference(original: NewestVersions, replayed: NewestVersions) -> str:
     """Returns how the keys of a replay differ from the original ones at the same revision; empty if they do not."""
-    keys = original.by_key.keys() | replayed.by_key.keys()
-    count = sum(1 for key in keys if _differs(key, original, replayed))
+    count = sum(
+        _differs(expected.get(key, _NONE), actual.get(key, _NONE), original, replayed)
+        for expected, actual in zip(original.partitions(), replayed.partitions())
+        for key in expected.keys() | actual.keys()
+    )
     if not count:
         return ""
     return f"other values or revisions than the replay for {count} of its keys at revision {replayed.end}"
 
 
-def _differs(key: int, original: NewestVersions, replayed: NewestVersions) -> bool:
+def _differs(expected: Version, actual: Version, original: NewestVersions, replayed: NewestVersions) -> bool:
     """Returns whether a key's newest versions differ in a way that the compactions of both sides cannot explain."""
-    expected = original.by_key.get(key, _NONE)
-    actual = replayed.by_key.get(key, _NONE)
     if actual.revision == expected.revision:
         return actual != expected
     if actual.revision > expected.revision:
@@ -197,6 +209,6 @@ def _differs(key: int, original: NewestVersions, replayed: NewestVersions) -> bo
 
 def recreates_a_key(changes: Changes) -> bool:
     """Returns whether one revision deletes a key and puts it again. A compaction at that revision would lose it."""
-    versions = list(changes.unpacked())
-    deletions = {version for version in versions if version.record == DELETED}
-    return any(version.record != DELETED and version._replace(record=DELETED) in deletions for version in versions)
+    # The size of a request limits its puts, but not the keys that it deletes.
+    puts = {version._replace(record=DELETED) for version in changes.unpacked() if version.record != DELETED}
+    return not puts.isdisjoint(changes.unpacked())

@@ -66,7 +66,7 @@ class Transaction:
 
     def values(self, bucket: bytes) -> dict[bytes, bytes]:
         """Returns all keys and values that a bucket had before this transaction."""
-        return dict(self._database.items(bucket))
+        return self._database.values(bucket)
 
     def replace(self, bucket: bytes, values: Values) -> None:
         """Replaces the entire content of a bucket."""

@@ -97,7 +97,7 @@ class _Reader:
 
     def values(self, bucket: str) -> Values | None:
         """Returns all keys and values of a small bucket, or None if it cannot be read."""
-        return self.part(f"bucket {bucket}", lambda: dict(self.database.items(bucket.encode())))
+        return self.part(f"bucket {bucket}", lambda: self.database.values(bucket.encode()))
 
     def value(self, name: str, values: Values | None, key: bytes, read: t.Callable[[bytes], T | None]) -> T | None:
         """Returns the value of a key, parsed by `read`; None if it is missing, invalid or in an unreadable bucket."""

@@ -22,7 +22,7 @@ LEAF = struct.Struct("<IIII")
 BUCKET = struct.Struct("<QQ")
 IS_BUCKET = 0x01
 _META_PAGES = 2
-# The limit for a bucket that is read whole. The user and role buckets are the largest of these.
+# The limit for a bucket that is held in memory. That of the users is the largest of these.
 _MAX_BUCKET_BYTES = 1 << 25
 # Every branch has at least two children, so a tree of 2^64 pages cannot be deeper.
 _MAX_DEPTH = 64
@@ -124,6 +124,17 @@ class Database:
                 yield key, value
                 previous = key
 
+    def values(self, bucket: bytes) -> dict[bytes, bytes]:
+        """Returns the keys and values of a small bucket."""
+        values = {}
+        size = 0
+        for key, value in self.items(bucket):
+            size += LEAF.size + len(key) + len(value)
+            if size > _MAX_BUCKET_BYTES:
+                raise DamagedPage(f"the bucket {bucket.decode()} exceeds the limit of {_MAX_BUCKET_BYTES >> 20} MiB")
+            values[key] = value
+        return values
+
     def last_key(self, bucket: bytes) -> bytes | None:
         """Returns the last key of a bucket, or None if it has no keys. Does not read the values, which may be large."""
         value = self.buckets().get(bucket)
@@ -193,15 +204,15 @@ class Database:
         return buckets
 
     def _leaves(self, root: Page) -> t.Iterator[Page]:
-        """Yields the leaf pages of a small bucket in key order."""
+        """Yields the leaf pages of a bucket in key order."""
         stack: list[Page | int] = [root]
-        bytes_read = 0
+        seen = set()
         while stack:
             page_or_number = stack.pop()
             page = self._page(page_or_number) if isinstance(page_or_number, int) else page_or_number
-            bytes_read += len(page.content)
-            if bytes_read > min(_MAX_BUCKET_BYTES, self.meta.pages * self.meta.page_size):
+            if page.number in seen:
                 raise DamagedPage(_CYCLE_MESSAGE)
+            seen.add(page.number)
             if page.is_leaf:
                 yield page
             else:
@@ -233,7 +244,7 @@ class Database:
         return flags == LEAF_PAGE, count, overflow
 
 
-_CYCLE_MESSAGE = "the pages form a cycle or exceed the page limit"
+_CYCLE_MESSAGE = "the pages form a cycle"
 
 
 def _bucket_root(value: bytes) -> int:

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..spill import SpilledPartitions
 from ..wire_format import read_varint
 from .database import ReadAt
 from .database_pages import Database
@@ -66,17 +67,17 @@ class KeyCounter:
 
     def __init__(self, read_at: ReadAt) -> None:
         """Reads how far the database is compacted. Raises InvalidDatabase and DamagedPage."""
-        meta = dict(Database(read_at).items(b"meta"))
+        meta = Database(read_at).values(b"meta")
         scheduled, finished = (meta.get(name, b"") for name in (b"scheduledCompactRev", b"finishedCompactRev"))
         self._compacted = max(scheduled, finished)[:_MAIN_REVISION_SIZE]
         self._is_compacting = scheduled > finished
         self._count = 0
-        # The keys that an unfinished compaction covers.
-        self._hashes: set[int] = set()
+        # The hash of each key that an unfinished compaction covers, and whether the key exists after that record.
+        self._covered = SpilledPartitions()
 
     @property
     def total(self) -> int:
-        return self._count + len(self._hashes)
+        return self._count + sum(sum(dict(records).values()) for records in self._covered)
 
     def add(self, revision: bytes, content: Content, start: int, end: int) -> None:
         """Counts the put or deletion at `content[start:end]`. Records must be added the oldest first."""
@@ -92,9 +93,6 @@ class KeyCounter:
         elif self._is_compacting:
             # Until the compaction is finished, a key may have any number of records.
             key_hash = hash(read_key(content, start))
-            if is_deletion:
-                self._hashes.discard(key_hash)
-            else:
-                self._hashes.add(key_hash)
+            self._covered.add(key_hash, (key_hash, not is_deletion))
         elif not is_deletion:
             self._count += 1

@@ -9,7 +9,6 @@ every later write up to a given revision. It does not depend on when a member ha
 
 from __future__ import annotations
 
-import functools
 import hashlib
 import typing as t
 
@@ -24,7 +23,7 @@ _MAIN_REVISION_SIZE = 8
 _PUT_SIZE = 17
 _TOMBSTONE_SIZE = 18
 _MAX_DEPTH = 64
-# A part must be read between two commits, which are usually 100 ms apart.
+# A part must be read between two commits. They are usually 100 ms apart, but each revoked lease causes one.
 _PART_BYTES = 1024 * 1024
 _ATTEMPTS = 200
 
@@ -41,7 +40,7 @@ def key_digests(read_at: ReadAt, compacted: int, revisions: t.Iterable[int]) -> 
 
     Raises InvalidDatabase, DamagedPage and DatabaseKeepsChanging.
     """
-    meta = read_between_commits(read_at, lambda database: dict(database.items(b"meta")))
+    meta = read_between_commits(read_at, lambda database: database.values(b"meta"))
     own_compaction = _main_revision(meta.get(b"finishedCompactRev", b""))
     # A compaction at `compacted` would keep only the newest of each key's records up to that revision.
     newest_by_key = {
@@ -108,7 +107,7 @@ def _records_between(leaf: Page, after: bytes, end: bytes) -> t.Iterator[Record]
 def _read_leaves(read_at: ReadAt, after: bytes, end: bytes) -> t.Iterator[tuple[bytes, Page]]:
     """Yields the leaves between two revision keys, each with the key after which its records have not been read yet."""
     while after < end:
-        part = read_between_commits(read_at, functools.partial(_Keys.part, after=after, end=end))
+        part = _read_part(read_at, after, end)
         if not part:
             return
         for last_key, leaf in part:
@@ -116,13 +115,19 @@ def _read_leaves(read_at: ReadAt, after: bytes, end: bytes) -> t.Iterator[tuple[
             after = last_key
 
 
-def read_between_commits(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
+def _read_part(read_at: ReadAt, after: bytes, end: bytes) -> list[tuple[bytes, Page]]:
+    """Returns the next leaves of one transaction. Each attempt reads half as many as the previous one."""
+    sizes = (_PART_BYTES >> attempt for attempt in range(_ATTEMPTS))
+    return read_between_commits(read_at, lambda database: database.part(after, end, next(sizes)))
+
+
+def read_between_commits(read_at: ReadAt, read: t.Callable[[_Keys], T], attempts: int = _ATTEMPTS) -> T:
     """Calls `read` on the database until etcd commits nothing meanwhile, and returns its result.
 
     A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit). Raises
     DatabaseKeepsChanging after too many attempts.
     """
-    for _attempt in range(_ATTEMPTS):
+    for _attempt in range(attempts):
         database = _Keys(read_at)
         try:
             result = read(database)
@@ -138,7 +143,7 @@ def read_between_commits(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
 class _Keys(Database):
     """A database whose `key` bucket can be read in small parts."""
 
-    def part(self, after: bytes, end: bytes) -> list[tuple[bytes, Page]]:
+    def part(self, after: bytes, end: bytes, max_size: int) -> list[tuple[bytes, Page]]:
         """Returns the next few leaves after the revision key `after` with their last keys; empty after the last."""
         root = self._root_of(b"key")
         if not root:
@@ -153,7 +158,7 @@ class _Keys(Database):
             elif leaves:
                 raise DamagedPage(f"the keys of page {leaf.number} are out of order")
             size += len(leaf.content)
-            if leaves and (size >= _PART_BYTES or after >= end):
+            if leaves and (size >= max_size or after >= end):
                 break
         return leaves
 

@@ -103,7 +103,7 @@ def histories_differ(older: ReadAt, newer: ReadAt) -> bool:
 def sample_history(read_at: ReadAt, revision: int) -> HistorySample:
     """Samples the writes up to `revision`. Raises InvalidDatabase, ValueError."""
     history = _History(read_at)
-    compacted = _main_revision(dict(history.items(b"meta")).get(b"finishedCompactRev", b""))
+    compacted = _main_revision(history.values(b"meta").get(b"finishedCompactRev", b""))
     records = []
     with contextlib.suppress(_TooLarge):
         for key, value in itertools.islice(history.puts(_end_of(revision)), _SAMPLE_RECORDS):

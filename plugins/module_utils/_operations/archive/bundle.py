@@ -39,7 +39,7 @@ def archived_changes(path: str, last: Checkpoint) -> t.Iterator[Changes]:
     for increment in increments_in(path):
         checkpoint = increment.header.checkpoint
         if checkpoint:
-            yield Changes(increment.header.since, checkpoint, increment.versions())
+            yield Changes(increment.header.since, checkpoint, [increment.versions()])
         if checkpoint == last:
             return
 

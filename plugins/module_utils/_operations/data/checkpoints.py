@@ -19,15 +19,17 @@ from ..._formats.bbolt.database import InvalidDatabase, ReadAt
 from ..._formats.bbolt.database_content import DatabaseContent, read_content
 from ..._formats.bbolt.database_pages import Database
 from ..._formats.bbolt.key_digests import DatabaseKeepsChanging, read_between_commits, read_records
+from ..._formats.spill import Spill
 from ..._formats.wire_format import decode, read_varint
 from .database_file import open_database
 
 Items = t.List[t.Tuple[bytes, bytes]]
 
 _UNREADABLE = (OSError, ValueError, InvalidDatabase, DatabaseKeepsChanging)
-_BUCKETS = (b"lease", b"authUsers", b"authRoles")
 # The buckets must be read between two commits of etcd.
 _MAX_ITEMS = 10_000
+_LEASE_ATTEMPTS = 10
+_VERSIONS_PER_PIECE = 4096
 _TOMBSTONE_SIZE = 18
 
 
@@ -35,9 +37,7 @@ def read_checkpoint(path: str) -> Checkpoint | None:
     """Returns the state of a database file as of one transaction, or None if it is unreadable."""
     try:
         with open_database(path) as (read_at, _size, _in_use):
-            content, (leases, users, roles) = read_between_commits(
-                read_at, lambda database: (read_content(read_at), _small_buckets(database))
-            )
+            content, users, roles, leases = _read_state(read_at)
         auth = _auth_digest(content, users, roles)
     except _UNREADABLE:
         return None
@@ -53,15 +53,35 @@ def read_checkpoint(path: str) -> Checkpoint | None:
     )
 
 
-def read_changes(path: str, since: int, checkpoint: Checkpoint) -> Changes | None:
-    """Returns the versions in a database file between the revision `since` and a checkpoint; None if unreadable."""
+def _read_state(read_at: ReadAt) -> tuple[DatabaseContent, Items, Items, Items | None]:
+    """Returns the metadata, users, roles and leases of one transaction. The leases are None if etcd is too busy."""
+
+    def read(database: Database) -> tuple[DatabaseContent, Items, Items]:
+        return read_content(read_at), _first_items(database, b"authUsers"), _first_items(database, b"authRoles")
+
+    try:
+        return read_between_commits(
+            read_at, lambda database: (*read(database), _first_items(database, b"lease")), _LEASE_ATTEMPTS
+        )
+    except DatabaseKeepsChanging:
+        # From 3.4.30 and 3.5.12, etcd commits each revocation at once (server/storage/backend/batch_tx.go Unlock).
+        return (*read_between_commits(read_at, read), None)
+
+
+def read_changes(path: str, since: int, checkpoint: Checkpoint, directory: str | None = None) -> Changes | None:
+    """Returns the versions in a database file between the revision `since` and a checkpoint; None if unreadable.
+
+    `directory` is for temporary files.
+    """
     try:
         with open_database(path) as (read_at, _size, _in_use):
-            versions = _packed(_read_versions(read_at, since, checkpoint.revision))
+            versions = _packed(_read_versions(read_at, since, checkpoint.revision), directory)
             # etcd may have started a compaction meanwhile.
             content = read_between_commits(read_at, lambda _database: read_content(read_at))
             changes = Changes(since, checkpoint._replace(compacted=content.compacted_revision or 0), versions)
-            return _without_compacted_puts(read_at, changes)
+            if min(changes.checkpoint.compacted, checkpoint.revision) <= since:
+                return changes
+            return changes._replace(versions=_packed(_without_compacted_puts(read_at, changes), directory))
     except _UNREADABLE:
         return None
 
@@ -76,39 +96,40 @@ def _read_versions(read_at: ReadAt, since: int, revision: int) -> t.Iterator[Ver
         )
 
 
-def _without_compacted_puts(read_at: ReadAt, changes: Changes) -> Changes:
+def _without_compacted_puts(read_at: ReadAt, changes: Changes) -> t.Iterator[Version]:
     """Drops the puts that a running compaction has removed since they were read. Their deletions may be missing."""
     compacted = min(changes.checkpoint.compacted, changes.checkpoint.revision)
-    if compacted <= changes.since:
-        return changes
-    remaining = set(_read_versions(read_at, changes.since, compacted))
-    kept = (
-        version
-        for version in changes.unpacked()
-        if version.revision > compacted or version.record == DELETED or version in remaining
-    )
-    return changes._replace(versions=_packed(kept))
+    # A compaction keeps the order of the versions, and adds none.
+    remaining = _read_versions(read_at, changes.since, compacted)
+    next_remaining = next(remaining, None)
+    for version in changes.unpacked():
+        if version == next_remaining:
+            next_remaining = next(remaining, None)
+        elif version.revision <= compacted and version.record != DELETED:
+            continue
+        yield version
 
 
-def _packed(versions: t.Iterable[Version]) -> bytes:
-    packed = bytearray()
-    for version in versions:
-        packed += VERSION.pack(*version)
-    return bytes(packed)
+def _packed(versions: t.Iterator[Version], directory: str | None) -> Spill:
+    pieces = Spill(directory)
+    packed = itertools.starmap(VERSION.pack, versions)
+    for piece in iter(lambda: b"".join(itertools.islice(packed, _VERSIONS_PER_PIECE)), b""):
+        pieces.append(piece)
+    return pieces
 
 
 def key_digest(key: bytes) -> int:
     return int.from_bytes(hashlib.sha256(key).digest()[:8], "big")
 
 
-def _small_buckets(database: Database) -> list[Items]:
-    return [list(itertools.islice(database.items(name), _MAX_ITEMS)) for name in _BUCKETS]
+def _first_items(database: Database, bucket: bytes) -> Items:
+    return list(itertools.islice(database.items(bucket), _MAX_ITEMS))
 
 
-def _lease_digest(content: DatabaseContent, leases: Items) -> str:
+def _lease_digest(content: DatabaseContent, leases: Items | None) -> str:
     """Returns a digest of the first lease IDs. The TTLs depend on the member's election timeout."""
     # etcd 3.4 does not store the Raft index with a new lease.
-    if (minor_of(content.cluster_version or "") or (0, 0)) < (3, 5):
+    if leases is None or (minor_of(content.cluster_version or "") or (0, 0)) < (3, 5):
         return ""
     return _digest(lease_id for lease_id, _record in leases)
 

@@ -8,10 +8,11 @@ from __future__ import annotations
 from ..._core.keys.patterns import Selection
 from ..._core.keys.sources import Source
 from ..._formats.bbolt.database_content import read_content
-from ..._formats.bbolt.database_pages import Database
 from ..._formats.bbolt.key_count import Version, visit_versions
+from ..._formats.bbolt.leases import LeaseIds
 from ..._formats.kubernetes_objects import is_terminating
 from ..._formats.raft.key_writes import LoggedWrite, visit_writes
+from ..._formats.spill import SpilledPartitions
 from ..._formats.wire_format import decode
 from ..archive.bundle import archived_writes
 from ..data.database_file import open_database
@@ -29,23 +30,24 @@ def read_history(file: str, selection: Selection, path: str, since: int = 0) -> 
 
     with open_database(file) as (read_at, _size, _in_use):
         content = read_content(read_at)
-        source = Source(selection, path, "restore_revision", content.compacted_revision or 1, content.revision or 1)
+        first = content.compacted_revision or 1
+        source = Source(selection, path, "restore_revision", first, content.revision or 1, SpilledPartitions())
         visit_versions(read_at, add)
     return source
 
 
 def read_increments(bundle: str, backup: Source, start: int, last_index: int) -> Source:
     """Reads the writes after the entry `start` in the bundled increments of a backup. Raises OSError."""
-    source = backup.continued(start, last_index)
+    source = backup.continued(start, last_index, SpilledPartitions())
     for entry in archived_writes(bundle, start, last_index):
         visit_writes(entry, lambda write: _add(source, write))
     return source
 
 
-def read_leases(file: str) -> set[int]:
+def read_leases(file: str) -> LeaseIds:
     """Returns the IDs of the leases in a verified snapshot. Raises OSError."""
     with open_database(file) as (read_at, _size, _in_use):
-        return {int.from_bytes(key, "big", signed=True) for key, _value in Database(read_at).items(b"lease")}
+        return LeaseIds(read_at)
 
 
 def _add(source: Source, write: LoggedWrite) -> None:

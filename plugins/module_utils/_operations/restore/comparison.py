@@ -21,6 +21,7 @@ from ..._core.backup.checkpoints import (
 )
 from ..._formats.raft.continuation import EntryReader, written_keys
 from ..._formats.raft.origin import EntryReached
+from ..._formats.spill import SpilledPartitions
 from ..._formats.wire_format import Fields
 from ..archive.bundle import archived_changes, archived_writes, increments_in
 from ..data.checkpoints import key_digest, read_changes, read_checkpoint
@@ -37,10 +38,13 @@ class Original:
     """What the original cluster is known to have had after the end of a backup, for a replay up to `last_index`.
 
     `members` has a checkpoint for some hosts. The constructor reads the database of the source's member at once,
-    because a running etcd may compact it.
+    because a running etcd may compact it. `directory` is for temporary files.
     """
 
-    def __init__(self, source: Source, ending: Ending, members: t.Mapping[str, Checkpoint], last_index: int) -> None:
+    def __init__(
+        self, source: Source, ending: Ending, members: t.Mapping[str, Checkpoint], last_index: int, directory: str
+    ) -> None:
+        self._directory = directory
         self._source = source
         self._ending = ending
         self._last_index = last_index
@@ -65,7 +69,7 @@ class Original:
     def _read_database(self, path: str) -> None:
         """Reads a member's key versions since the backup, unless its database is unreadable."""
         checkpoint = read_checkpoint(path)
-        self._stored = checkpoint and read_changes(path, self._ending.revision, checkpoint)
+        self._stored = checkpoint and read_changes(path, self._ending.revision, checkpoint, self._directory)
         if self._stored:
             self._states[_MEMBER] = self._stored.checkpoint
 
@@ -103,11 +107,11 @@ class Original:
         self, label: str, checkpoint: Checkpoint, changes: t.Iterable[Changes], path: str, replayed: Checkpoint
     ) -> Comparison:
         """Compares the database at `path` with a checkpoint at the same or a later entry, and the changes up to it."""
-        expected = NewestVersions(self._ending.revision, replayed.revision, changes)
-        own_changes = read_changes(path, expected.start, replayed)
+        expected = NewestVersions(self._ending.revision, replayed.revision, changes, SpilledPartitions(self._directory))
+        own_changes = read_changes(path, expected.start, replayed, self._directory)
         if own_changes is None:
             return UNKNOWN
-        actual = NewestVersions(expected.start, replayed.revision, [own_changes])
+        actual = NewestVersions(expected.start, replayed.revision, [own_changes], SpilledPartitions(self._directory))
         comparison = compare_keys(
             checkpoint, replayed, expected, actual, lambda key: self._may_write(key, replayed.index, checkpoint.index)
         )

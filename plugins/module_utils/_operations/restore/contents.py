@@ -40,7 +40,7 @@ def read_contents(file: str, unpacked: str, key_count: int | None) -> Contents:
     """Describes the snapshot `unpacked`, with the modification time of the original `file`. Raises OSError."""
     with open_database(unpacked) as (read_at, _size, _in_use):
         database = read_content(read_at)
-        leases = read_leases(read_at)
+        leases = _group_by_ttl(read_leases(read_at))
     root_hash = read_root_hash(unpacked)
     return {
         "modified": time_text(os.path.getmtime(file)),
@@ -48,7 +48,7 @@ def read_contents(file: str, unpacked: str, key_count: int | None) -> Contents:
         "term": database.known_term,
         "auth_revision": database.auth_revision or 0,
         "origin": database.origin,
-        "leases": _group_by_ttl(leases),
+        "leases": leases,
         "database_size": database.size,
         "key_count": key_count,
         "root_hash": None if root_hash is None else root_hash.hex(),
@@ -59,7 +59,7 @@ def _group_by_ttl(leases: t.Iterable[Lease]) -> list[LeaseGroup]:
     key_counts: Counter[int] = Counter()
     for lease in leases:
         key_counts[lease.ttl] += lease.key_count
-    return [{"ttl": ttl, "key_count": key_count} for ttl, key_count in key_counts.items() if key_count]
+    return [{"ttl": ttl, "key_count": key_count} for ttl, key_count in sorted(key_counts.items()) if key_count]
 
 
 def describe_snapshot(snapshot: Snapshot) -> dict[str, t.Any]:

@@ -62,7 +62,7 @@ def replay_backup(path: str, request: ReplayRequest) -> Replayed:
             )
             if difference:
                 raise Refused(point_in_time.other_history(paths.wal_dir, difference))
-        original = Original(request.source, ending, request.members, request.last_index)
+        original = Original(request.source, ending, request.members, request.last_index, os.path.dirname(path))
         replay = ComparedReplay(request.program, request.source, original, work)
         replayed = replay.run(path, ending.raft_index, request.last_index, request.accept)
         if not request.only_keys:
@@ -100,7 +100,7 @@ def _safe_revision(path: str) -> int:
     """Returns the newest revision of a database at which a compaction loses no key, or 0."""
     checkpoint = read_checkpoint(path)
     while checkpoint and checkpoint.revision > checkpoint.compacted:
-        changes = read_changes(path, checkpoint.revision - 1, checkpoint)
+        changes = read_changes(path, checkpoint.revision - 1, checkpoint, os.path.dirname(path))
         if changes and not recreates_a_key(changes):
             return checkpoint.revision
         checkpoint = checkpoint._replace(revision=checkpoint.revision - 1)

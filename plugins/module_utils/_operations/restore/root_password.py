@@ -43,8 +43,8 @@ def read_root(path: str) -> tuple[bool, bytes | None]:
     """Returns whether a database file has authentication, and the hash of root's password; None without that user."""
     with open(path, "rb") as file:
         database = Database(lambda position, size: os.pread(file.fileno(), size, position))
-        is_enabled = dict(database.items(b"auth")).get(b"authEnabled") == b"\1"
-        record = dict(database.items(_USERS)).get(_ROOT)
+        is_enabled = database.values(b"auth").get(b"authEnabled") == b"\1"
+        record = next((user for name, user in database.items(_USERS) if name == _ROOT), None)
     return is_enabled, None if record is None else t.cast(bytes, decode("User", record).get("password", b""))
 
 

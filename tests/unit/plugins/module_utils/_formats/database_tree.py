@@ -47,7 +47,7 @@ class DatabaseTree:
 
     def _bucket(self, items: Items) -> bytes:
         elements = [(key, value, 0) for key, value in items]
-        inline = _leaf(0, elements, 0)
+        inline = leaf_page(0, elements, 0)
         if len(inline) <= self.page_size // 4:
             return struct.pack("<QQ", 0, 0) + inline
         return struct.pack("<QQ", self._tree(elements), 0)
@@ -55,10 +55,10 @@ class DatabaseTree:
     def _tree(self, elements: Sequence[tuple[bytes, bytes, int]]) -> int:
         """The page at the top of these elements."""
         groups = [elements[at : at + self.per_page] for at in range(0, len(elements), self.per_page)] or [[]]
-        children = [(group[0][0] if group else b"", self._page(_leaf, group)) for group in groups]
+        children = [(group[0][0] if group else b"", self._page(leaf_page, group)) for group in groups]
         while len(children) > 1:
             parts = [children[at : at + self.per_page] for at in range(0, len(children), self.per_page)]
-            children = [(part[0][0], self._page(_branch, part)) for part in parts]
+            children = [(part[0][0], self._page(branch_page, part)) for part in parts]
         return children[0][1]
 
     def _page(self, write, elements) -> int:  # type: ignore[no-untyped-def]
@@ -69,7 +69,7 @@ class DatabaseTree:
         return number
 
 
-def _leaf(number: int, elements: Sequence[tuple[bytes, bytes, int]], following: int) -> bytes:
+def leaf_page(number: int, elements: Sequence[tuple[bytes, bytes, int]], following: int) -> bytes:
     heads, content = b"", b""
     for position, (key, value, flags) in enumerate(elements):
         start = (len(elements) - position) * _HEAD + len(content)
@@ -78,7 +78,7 @@ def _leaf(number: int, elements: Sequence[tuple[bytes, bytes, int]], following: 
     return struct.pack("<QHHI", number, _LEAF_PAGE, len(elements), following) + heads + content
 
 
-def _branch(number: int, children: Sequence[tuple[bytes, int]], following: int) -> bytes:
+def branch_page(number: int, children: Sequence[tuple[bytes, int]], following: int) -> bytes:
     heads, content = b"", b""
     for position, (key, child) in enumerate(children):
         start = (len(children) - position) * _HEAD + len(content)

@@ -7,7 +7,7 @@ import struct
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt import database_pages, leases
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.leases import Lease, read_leases
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.leases import Lease, LeaseIds, read_leases
 
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record, varint
 
@@ -22,11 +22,11 @@ def deletion(revision, key):
 
 def leases_in(ttls, *records):
     content = DatabaseTree({"key": records, "lease": [lease_record(*pair) for pair in ttls.items()]}).content
-    return read_leases(lambda position, size: content[position : position + size])
+    return list(read_leases(lambda position, size: content[position : position + size]))
 
 
-def test_leases_are_ordered_by_ttl_and_then_by_id():
-    assert leases_in({1: 60, 2: 5, 3: 60}) == [Lease(5, 2, 0), Lease(60, 1, 0), Lease(60, 3, 0)]
+def test_leases_are_ordered_by_id():
+    assert leases_in({1: 60, 2: 5, 3: 60}) == [Lease(60, 1, 0), Lease(5, 2, 0), Lease(60, 3, 0)]
 
 
 @pytest.mark.parametrize(
@@ -53,9 +53,18 @@ def test_negative_id_is_read_as_etcd_stores_it():
     assert leases_in({negative: 10}, put_record(2, lease=negative)) == [Lease(10, negative, 1)]
 
 
-def test_leases_may_exceed_the_limit_for_small_buckets(monkeypatch):
-    monkeypatch.setattr(database_pages, "_MAX_BUCKET_BYTES", 8 * 4096)
+def test_only_a_bucket_that_is_held_in_memory_has_a_limit(monkeypatch):
+    monkeypatch.setattr(database_pages, "_MAX_BUCKET_BYTES", 4096)
     assert len(leases_in(dict.fromkeys(range(1, 501), 10))) == 500
+    content = DatabaseTree({"meta": [lease_record(number, 10) for number in range(500)]}).content
+    with pytest.raises(database_pages.DamagedPage, match="exceeds the limit"):
+        database_pages.Database(lambda position, size: content[position : position + size]).values(b"meta")
+
+
+def test_an_id_is_found_with_or_without_its_sign():
+    content = DatabaseTree({"lease": [lease_record(number, 10) for number in (2, 4, 2**64 - 5)]}).content
+    ids = LeaseIds(lambda position, size: content[position : position + size])
+    assert [number for number in (-6, -5, -4, 1, 2, 3, 4, 5, 2**64 - 5) if number in ids] == [-5, 2, 4, 2**64 - 5]
 
 
 def test_keys_are_not_read_without_a_lease(monkeypatch):

@@ -21,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.checkpoin
     replay_stops,
     state_difference,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.spill import SpilledPartitions
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -31,11 +32,19 @@ A, B = 1, 2
 def changes(*versions, since=0, revision=10, compacted=0):
     """Returns the changes with these (revision, key, record) tuples."""
     checkpoint = ORIGINAL._replace(revision=revision, compacted=compacted)
-    return Changes(since, checkpoint, b"".join(VERSION.pack(*version) for version in versions))
+    return Changes(since, checkpoint, [VERSION.pack(*version) for version in versions])
+
+
+def newest_in(start, end, all_changes):
+    return NewestVersions(start, end, all_changes, SpilledPartitions())
+
+
+def by_key(versions):
+    return {key: version for partition in versions.partitions() for key, version in partition.items()}
 
 
 def newest(*versions, end=10, **fields):
-    return NewestVersions(0, end, [changes(*versions, **fields)])
+    return newest_in(0, end, [changes(*versions, **fields)])
 
 
 @pytest.mark.parametrize(
@@ -73,23 +82,23 @@ def test_unknown_leases_and_users_are_not_a_difference():
 def test_overlapping_changes_give_the_newest_versions_up_to_the_end():
     first = changes((2, A, 1), (3, B, 1), (4, A, 2), revision=4)
     second = changes((3, B, 9), (4, A, 9), (5, B, DELETED), (6, A, 3), (7, B, 4), since=2, revision=7)
-    versions = NewestVersions(2, 5, [first, second])
-    assert versions.by_key == {A: Version(4, A, 2), B: Version(5, B, DELETED)}
+    versions = newest_in(2, 5, [first, second])
+    assert by_key(versions) == {A: Version(4, A, 2), B: Version(5, B, DELETED)}
     assert (versions.start, versions.following) == (2, Version(6, A, 3))
 
 
 def test_the_versions_before_a_gap_are_dropped():
-    versions = NewestVersions(0, 10, [changes((2, A, 1), revision=2), changes((7, B, 1), since=5)])
-    assert (versions.start, list(versions.by_key)) == (5, [B])
+    versions = newest_in(0, 10, [changes((2, A, 1), revision=2), changes((7, B, 1), since=5)])
+    assert (versions.start, list(by_key(versions))) == (5, [B])
 
 
 @pytest.mark.parametrize(("compacted", "end", "is_complete"), [(4, 3, True), (6, 5, False), (6, 6, True)])
 def test_a_compaction_matters_only_if_it_precedes_the_reading_of_a_version(compacted, end, is_complete):
     all_changes = [changes(revision=4), changes(since=4, compacted=compacted)]
-    assert NewestVersions(0, end, all_changes).is_complete == is_complete
+    assert newest_in(0, end, all_changes).is_complete == is_complete
 
 
-READ_BEFORE_COMPACTION = NewestVersions(0, 10, [changes((5, A, 1), revision=5), changes(since=5, compacted=7)])
+READ_BEFORE_COMPACTION = newest_in(0, 10, [changes((5, A, 1), revision=5), changes(since=5, compacted=7)])
 
 
 @pytest.mark.parametrize(
@@ -138,7 +147,7 @@ def test_an_equal_replay_never_differs_whenever_the_original_was_read(writes, da
         all_changes.append(changes(*versions, since=since, revision=revision, compacted=compacted))
     own_compaction = compaction if end >= compacted_before else 0
     replayed = newest(*compacted_at(history[:end], own_compaction), end=end, revision=end, compacted=own_compaction)
-    assert not key_difference(NewestVersions(0, end, all_changes), replayed)
+    assert not key_difference(newest_in(0, end, all_changes), replayed)
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import itertools
 import struct
 
 import pytest
@@ -17,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.check
     read_checkpoint,
 )
 
+from tests.unit.plugins.module_utils._formats.database_bytes import meta_page
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
 
 
@@ -109,3 +112,41 @@ def test_an_unreadable_database_shows_nothing(database, tmp_path, content):
     if content is not None:
         path.write_bytes(content)
     assert (read_checkpoint(str(path)), read_changes(str(path), 0, checkpoint)) == (None, None)
+
+
+def commit_after_every(monkeypatch, reads, **buckets):
+    """Makes every path a database in which etcd commits a transaction after each number of page reads."""
+    tree = DatabaseTree({**BUCKETS, **buckets})
+    page_reads = itertools.count()
+    metas = b""
+
+    def read_at(position, size):
+        nonlocal metas
+        is_page = size == tree.page_size
+        if not metas or (is_page and next(page_reads) % reads == 0):
+            transaction = next(transactions)
+            metas = meta_page(0, tree.page_size, tree.root, tree.used, transaction).ljust(2 * tree.page_size, b"\0")
+        return (metas if position < len(metas) else tree.content)[position : position + size]
+
+    transactions = itertools.count(2)
+    monkeypatch.setattr(checkpoints, "open_database", lambda _path: contextlib.nullcontext((read_at, 0, True)))
+
+
+def test_frequent_commits_cost_only_the_digest_of_the_leases(database, monkeypatch):
+    buckets = {
+        "lease": [(struct.pack(">Q", number), b"ttl") for number in range(2000)],
+        "key": [put_record(revision) for revision in range(2, 4000)],
+    }
+    path = database(**buckets)
+    checkpoint = read_checkpoint(path)
+    versions = list(read_changes(path, 2, checkpoint).unpacked())
+    commit_after_every(monkeypatch, 100, **buckets)
+
+    assert checkpoint.leases
+    assert read_checkpoint(path) == checkpoint._replace(leases="")
+    assert list(read_changes(path, 2, checkpoint).unpacked()) == versions
+
+
+def test_no_checkpoint_mixes_two_transactions(monkeypatch):
+    commit_after_every(monkeypatch, 1)
+    assert read_checkpoint("db") is None

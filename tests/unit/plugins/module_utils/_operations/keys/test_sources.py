@@ -3,10 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The puts in later snapshots that a backup and the cluster lack, and the state that has them."""
 
+import math
+
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.later_puts import checksum
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Selection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.sources import best_state, lost_values
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.spill import SpilledPartitions
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.sources import read_history, read_leases
 
 from tests.support.kubernetes_objects import built_in
@@ -23,7 +26,7 @@ class Cluster(StoredHistory):
         self._file = directory / "db"
         self.put("/app/old", value=b"1")
         self._since = self.revision
-        self._saved = self._read().values()
+        self._saved = self._read()
         self.sources = []
 
     def _read(self, since=0):
@@ -34,7 +37,12 @@ class Cluster(StoredHistory):
         return self.sources[-1]
 
     def lost(self):
-        return lost_values(self.sources, self._saved, self._read().values(), read_leases(str(self._file)))
+        return lost_values(self.sources, self._saved, self._read(), read_leases(str(self._file)))
+
+
+def values_in(source):
+    """Returns the checksums in the last state of a source."""
+    return {key: put.checksum for puts in source.partitions() for key, put in puts.items() if put.deleted == math.inf}
 
 
 @pytest.fixture
@@ -105,7 +113,7 @@ def test_no_stop_is_compacted(cluster):
     cluster.put("/app/new")
     cluster.delete("/app/new")
     cluster.compact(is_finished=False)
-    assert cluster.back_up().stops == {cluster.revision}
+    assert set(cluster.back_up().stops()) == {cluster.revision}
 
 
 @pytest.mark.parametrize(("range_end", "left"), [(b"/app/c", [b"/app/a", b"/app/c"]), (b"\0", [b"/app/a"])])
@@ -113,11 +121,21 @@ def test_increments_begin_with_the_keys_of_their_backup(cluster, range_end, left
     cluster.put("/app/a", "/app/b", "/app/gone")
     cluster.delete("/app/gone")
     backup = cluster.back_up()
-    source = backup.continued(100, 110)
+    source = backup.continued(100, 110, SpilledPartitions())
     source.put(101, b"/app/c", b"1", 0)
     source.put(102, b"/other", b"1", 0)
     source.delete(103, b"/other")
-    lost = source.values()
+    lost = values_in(source)
     source.delete(104, b"/app/b", range_end)
     assert best_state(source, lost) == (103, {b"/app/a", b"/app/b", b"/app/c"})
-    assert (list(source.values()), list(backup.values())) == (left, [b"/app/a", b"/app/b"])
+    assert (sorted(values_in(source)), sorted(values_in(backup))) == (left, [b"/app/a", b"/app/b"])
+
+
+def test_a_range_deletes_only_the_earlier_puts_of_its_entry(cluster):
+    source = cluster.back_up().continued(100, 110, SpilledPartitions())
+    source.put(101, b"/app/before", b"1", 0)
+    source.delete(101, b"/app/", b"/app0")
+    source.put(101, b"/app/after", b"1", 0)
+    source.delete(102, b"/app/before")
+    deleted = {key: put.deleted for puts in source.partitions() for key, put in puts.items()}
+    assert deleted == {b"/app/before": 101, b"/app/after": math.inf}
