@@ -29,7 +29,7 @@ from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.keys.sources import read_history, read_increments, read_leases
 from .._step import End, Step
-from . import increments, key_history, restore_source, snapshot_files, wal
+from . import increments, restore_source, snapshot_files, wal
 from .later_writes import require_accepted
 
 
@@ -82,7 +82,7 @@ class _OtherSources:
             self._add_file(state)
         if self._logged:
             _check_logged(*self._logged)
-        live = key_history.take_snapshot(step, snapshot_files.new_file()).path
+        live = snapshot_files.take_snapshot(step, snapshot_files.new_file()).path
         if not self._logged and any(state.kind == DATABASE for state in later):
             self._sources.append(read_history(live, self._selection, "", self._backup.revision))
         lost = lost_values(self._sources, saved, read_history(live, self._selection, ""), read_leases(live))
