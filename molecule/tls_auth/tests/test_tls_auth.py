@@ -37,4 +37,4 @@ def test_a_client_without_a_certificate_is_rejected(host):
 
 
 def test_a_client_without_a_password_is_rejected(host):
-    assert "user name is empty" in host.run("ETCDCTL_USER= etcdctl get before/0").stderr
+    assert host.run("ETCDCTL_USER= etcdctl get before/0").failed

@@ -197,7 +197,7 @@ def test_guide_in_another_project(engine, clone, tmp_path):
 
     exit_code, output = shell(commands(GUIDE), project, REPOSITORY=clone.as_uri(), REF="main")
     assert exit_code == 0, output
-    assert re.search(r"= 6 passed", output), output
+    assert re.search(r"= 7 passed", output), output
     assert containers_of(engine, project) == []
 
     try:

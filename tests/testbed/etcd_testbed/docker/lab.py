@@ -118,7 +118,8 @@ class Scenario:
             raise WrongScenario(f"{section}.has_etcd is false; remove {section}.cluster")
         if not self.hosts:
             raise WrongScenario("the scenario has no platforms; list one for each host")
-        if not isinstance(self.unreachable, list) or any(name not in self.hosts for name in self.unreachable):
+        unreachable: object = self.cluster.get("unreachable", [])
+        if not isinstance(unreachable, list) or any(name not in self.hosts for name in unreachable):
             raise WrongScenario(f"{section}.cluster.unreachable must be a list of platforms: {', '.join(self.hosts)}")
         return self
 
