@@ -21,11 +21,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.auth.password_
 from ansible_collections.quorum.etcd.plugins.module_utils._client.net import tls
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy import authentication
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery import start
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.kubernetes import objects
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import checks
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refused import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._formats import bounded
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt import archives, database, database_pages
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt import (
+    archives,
+    database,
+    database_changes,
+    database_pages,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki import pem
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft import write_ahead_log
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import probes
@@ -34,10 +40,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._functions.runner impo
 from ansible_collections.quorum.etcd.plugins.module_utils._module.job import read_settings
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bucket_files import BucketFiles
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import past_revisions, snapshot_input
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import raft_files
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import checkpoints, raft_files
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery import host_files
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import file_facts, release_archive
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.stored_format import StoredFormat
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys import history
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.tls import ca_directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils import (
@@ -257,21 +264,22 @@ def test_only_the_bounded_reader_reads_files_whole():
 # The limits in the code, by the start of their row.
 ROWS = {
     "Certificate, key": {bounded.MAX_FILE_BYTES},
-    "Header": {bounded.MAX_FILE_BYTES},
     "YAML": {bounded.MAX_YAML_BYTES},
     "Nesting": {bounded.MAX_DEPTH},
     "Release": {bounded.MAX_DATA_BYTES},
-    "Raft snapshot": {bounded.MAX_DATA_BYTES},
-    "Zip entry": {bounded.MAX_DATA_BYTES},
     "WAL record": {write_ahead_log._MAX_RECORD_BYTES, database.MAX_PAGE_BYTES},
     "Unpacked snapshot": {snapshot_input.DEFAULT_MAX_SIZE},
-    "Users, roles": {database_pages._MAX_BUCKET_BYTES},
+    "Database bucket": {database_pages._MAX_BUCKET_BYTES},
+    "Users": {database_changes._MAX_ELEMENTS},
     "Response": {transport.MAX_RESPONSE_BYTES},
     "Members": {responses._MAX_MEMBERS_AND_URLS},
     "Commands": {start._MAX_STEPS},
     "Cluster name": {checks._MAX_NAME_LENGTH},
     "New root password": {authentication.MAX_PASSWORD_BYTES},
     "Certificate validity": {checks.MAX_DAYS},
+    "Leases": {checkpoints._MAX_ITEMS},
+    "Expired keys": {history._MAX_EXPIRING_KEYS},
+    "Kubernetes objects": {objects._MAX_OBJECTS},
 }
 
 
