@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Full disks. Each member has a small file system of its own, and the tests share one cluster."""
 
+import contextlib
 import re
 
 import pytest
@@ -115,17 +116,44 @@ def test_no_timer_defragments_a_member_without_room(site):
     assert outcomes(fire(site, ["n2"])) == {"done"}
 
 
-def test_status_and_check_need_no_room_for_temporary_files(site):
-    directories = "/tmp /var/tmp /root"
-    site.shell("n1", "cp -a /root/.ssh /run/root-ssh")
-    site.shell("n1", f"for d in {directories}; do mount -t tmpfs -o size=4k full $d; done")
+@contextlib.contextmanager
+def tiny_disks(site, directories):
+    """Mounts a file system of one block on each of these directories of n1, and on root's home."""
+    site.shell("n1", "cp -aT /root/.ssh /run/root-ssh")
+    site.shell("n1", f"for d in {directories} /root; do mount -t tmpfs -o size=4k full $d; done")
     # The mount hides the authorized keys, which sshd reads for every new connection.
     site.shell("n1", "chmod 700 /root && ln -s /run/root-ssh /root/.ssh")
     ssh.disconnect(shared_directory(site.folder))
     try:
+        yield
+    finally:
+        site.shell("n1", f"umount --lazy {directories} /root")
+
+
+def fill_up(site, directories):
+    site.shell("n1", f"for d in {directories}; do cat /dev/zero > $d/other; done; true")
+
+
+def test_status_and_check_need_no_room_for_temporary_files(site):
+    with tiny_disks(site, "/tmp /var/tmp"):
         assert site.failures("status") == []
         # Ansible now fails in another way.
-        site.shell("n1", f"for d in {directories}; do cat /dev/zero > $d/other; done; true")
+        fill_up(site, "/tmp /var/tmp /root")
         assert site.failures("check") == []
-    finally:
-        site.shell("n1", f"umount {directories}")
+
+
+def test_a_host_whose_disks_are_all_full_is_diagnosed_and_not_restarted(site):
+    directories = "/tmp /var/tmp /var/log /dev/shm"
+    main_pid = "systemctl show --property=MainPID etcd"
+    before = site.shell("n1", main_pid)
+    with tiny_disks(site, directories):
+        site.shell("n1", "mount -o remount,size=$(( $(df -B1 --output=used /run | tail -1) + 4096 )) /run")
+        fill_up(site, f"{directories} /root /run {DISK}")
+        try:
+            assert findings(site, "status") == [("disk_full", "n1")]
+            # The lease is a file in /run.
+            assert site.failures("restart")
+        finally:
+            site.shell("n1", "rm /run/other; mount -o remount,size=100m /run")
+        refused(site, "disk_full", "restart")
+    assert site.shell("n1", main_pid) == before
