@@ -26,7 +26,8 @@ options:
   state:
     description:
       - V(stoppable) waits until the cluster can keep quorum without the member O(name). If this member is the leader,
-        leadership is transferred. The only member of a cluster can always be stopped.
+        leadership is transferred. The only member of a cluster can always be stopped. etcd's API does not show whether
+        the member can start again; M(quorum.etcd.etcd_restart) tests its files for that, also in check mode.
       - V(running) waits until O(name) is a healthy voting member. If O(name) is omitted, this applies to all members.
       - V(started) is like V(running), but also accepts learners. Use it after starting a member that may be a learner.
     type: str

@@ -12,8 +12,9 @@ version_added: 0.1.0
 description:
   - Waits until the cluster can keep quorum without the member, transfers leadership if necessary, restarts the systemd
     service or static pod, and waits until the member is a healthy voting member again.
-  - First tests the member's disks with a write, and refuses with V(disk_read_only) or V(disk_error) if that fails. If
-    etcd has a configuration file or runs in a container, only the disk of O(data_dir) is tested.
+  - Refuses with V(disk_read_only) or V(disk_error) if a test write fails on one of the member's disks, and with
+    V(would_not_start) if its database ends before its Raft snapshot. If etcd has a configuration file or runs in a
+    container, only O(data_dir) is tested.
   - Run this module on the member's host. Use C(serial=1) for a rolling restart.
   - It combines a restart and the checks of M(quorum.etcd.etcd_gate) in a single task. A single-member cluster is
     unavailable during the restart.

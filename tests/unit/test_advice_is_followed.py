@@ -45,7 +45,7 @@ NOT_TESTED_ON_FOREIGN = """
     encryption_failed identity_unusable wal_incomplete wal_mismatch entry_not_committed
     already_restored quota_exceeded keys_differ no_keys_selected other_cluster_backup
     would_be_garbage_collected deletion_in_progress misspelled_variable replay_differs
-    ambiguous_source later_writes_exist offsite_unusable allocation_conflict unmatched_pattern
+    ambiguous_source later_writes_exist offsite_unusable allocation_conflict unmatched_pattern would_not_start
 """
 
 

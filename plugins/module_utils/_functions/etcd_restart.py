@@ -15,7 +15,7 @@ from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import ApplyFailed
 from .._operations.data.data_dir import inspect_data_dir
 from .._operations.host.programs import run_in_task
-from .._operations.member.restart import Timeouts, require_writable, restart, roll_back, running_directories
+from .._operations.member.restart import Timeouts, require_startable, restart, roll_back, running_directories
 from .._operations.service.activation import Activation
 from .._operations.service.dependents import start_dependents
 from .._operations.service.staged_files import STAGED, Change
@@ -61,7 +61,7 @@ def restart_member(
     timeouts = Timeouts(wait_timeout, stall_timeout)
     directories = _member_directories(service, manifest, data_dir)
     goal = _stoppable_goal(name, accept, directories)
-    require_writable(name, *directories, accept)
+    require_startable(name, *directories, accept)
     with EndpointPool(connection_of(connection)) as pool, contextlib.ExitStack() as stack:
         # An empty change, until the member may stop and the recorded change is opened.
         change = Change("", service)
@@ -72,6 +72,8 @@ def restart_member(
         def restart_own_unit(member: Member) -> None:
             """Activates any staged files, restarts the unit or static pod, and verifies that etcd has started."""
             nonlocal change
+            # etcd may have taken a snapshot during the wait, even because of its requests.
+            require_startable(name, *directories, accept)
             if run_id:
                 require_lease(service, run_id)
             if change_record:

@@ -12,6 +12,7 @@ from .._core.state.hosts import DATA
 from .._core.state.model import hex_id
 from .._operations.data.data_dir import inspect_data_dir, wal_directory
 from .._operations.data.database_file import read_database
+from .._operations.data.snapshot_gap import find_gap
 
 if t.TYPE_CHECKING:
     from .._core.records.hosts import DataDirData
@@ -25,6 +26,7 @@ def describe_data_dir(path: str, wal_dir: str, is_running: bool) -> DataDirData:
     database = None
     if not is_running and directory.state == DATA:
         database = read_database(path)
+    gap = find_gap(path, wal_dir) if is_running and directory.state == DATA else ""
     return {
         "path": os.path.normpath(path),
         "wal_dir": wal_directory(path, wal_dir),
@@ -34,6 +36,7 @@ def describe_data_dir(path: str, wal_dir: str, is_running: bool) -> DataDirData:
         "storage_version": database.storage_version if database else None,
         "cluster_version": database.cluster_version if database else None,
         "reason": directory.reason or None,
+        "snapshot_gap": gap or None,
     }
 
 

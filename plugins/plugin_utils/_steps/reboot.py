@@ -18,14 +18,14 @@ from .hosts import brief_inspection, inspection_call
 from .members import gate_call, unit_of
 
 
-def _await_stoppable_call(step: Step) -> Call[Result]:
-    return gate_call(step, "stoppable", step.run.member_name, accept=step.run.options["accept"])
-
-
-def _require_disks(step: Step) -> None:
-    """Refuses to stop a member whose disk has filled up or failed since the plan, which may be several reboots old."""
-    observed = step.call(inspection_call(brief_inspection(step.run)))
-    step.require(check_disks_of(step.run.updated(observed=observed), [step.run.member_name]))
+def _await_stoppable(step: Step) -> Result:
+    """Waits until the cluster can spare the member, and refuses if it may then be unable to start again."""
+    run = step.run
+    gate = gate_call(step, "stoppable", run.member_name, accept=run.options["accept"])
+    # The plan may be several reboots old, and the disks and data can also change during the wait.
+    result, observed = step.calls(gate, inspection_call(brief_inspection(run)))
+    step.require(check_disks_of(run.updated(observed=observed), [run.member_name]))
+    return result
 
 
 @writes(MOVE_HOST)
@@ -35,18 +35,16 @@ def before_hook(step: Step) -> Result:
     Those tasks may stop etcd, for example by updating a package.
     """
     step.when(step.run.options["before_reboot_tasks"], "etcd_cluster_before_reboot_tasks is set")
-    _require_disks(step)
-    return step.call(_await_stoppable_call(step))
+    return _await_stoppable(step)
 
 
 @writes(MOVE_HOST)
 def before(step: Step) -> Result:
     """Waits until the cluster can spare the member, and records the dependent units to start after the reboot."""
-    _require_disks(step)
-    calls = [_await_stoppable_call(step)]
+    result = _await_stoppable(step)
     if has_dependents(step.run):
-        calls.append(Call(member_service.record_dependents, service=step.run.options["service"]))
-    return step.calls(*calls)[0]
+        step.call(Call(member_service.record_dependents, service=step.run.options["service"]))
+    return result
 
 
 @writes(MOVE_HOST)

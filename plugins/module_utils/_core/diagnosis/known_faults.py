@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One warning for the vulnerabilities and critical bugs of the versions that the members run."""
+"""The vulnerabilities and critical bugs of the versions that the members run, and the damage that one leaves."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import typing as t
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Text, advise, join_advice
+from ..refusals.start import gap_findings
 from ..state import features, versions
 from ..state.advisories import ADVISORIES
 from ..state.finding import Finding
@@ -25,7 +26,9 @@ Running = t.Mapping[str, versions.Version]
 
 
 def known_faults(observation: Observation) -> t.Iterator[Finding]:
-    """Yields one finding if the running etcd versions have known faults, with a line of evidence for each fault."""
+    """Yields a finding for each running member that would not start again, and one for the faults of the versions."""
+    for host in observation.hosts:
+        yield from gap_findings(host.name, host.data.get("snapshot_gap"))
     running = _running_versions(observation)
     if not running:
         return

@@ -62,6 +62,8 @@ class DataDirData(t.TypedDict):
     storage_version: str | None
     cluster_version: str | None
     reason: str | None
+    # How the database of a running member ends before its Raft snapshot, if it does.
+    snapshot_gap: str | None
 
 
 class Past(t.TypedDict):

@@ -9,9 +9,20 @@ import typing as t
 
 from ..state.finding import FAILURE, Finding
 from .advice import join_advice
-from .refusal import Refusal
+from .refusal import WOULD_NOT_START, Refusal
 
 UNABLE_TO_START = "etcd may be unable to start"
+# A full database rejects puts and new leases, but not this.
+_WRITE = (
+    "Keep etcd running, and make it write to its database (etcdctl role add snapshot-gap && etcdctl role delete "
+    "snapshot-gap). That changes no key, and works during a NOSPACE alarm."
+)
+
+
+def gap_findings(name: str, gap: str | None) -> t.Iterator[Finding]:
+    """Yields a finding if the database of a running member ends before its Raft snapshot, as `gap` describes."""
+    if gap:
+        yield Finding(WOULD_NOT_START, f"{name} would panic at its next start: {gap}.", _WRITE, name)
 
 
 def refuse_failures(
@@ -22,5 +33,5 @@ def refuse_failures(
     if not failures:
         return None
     causes = " ".join(finding.message for finding in failures).rstrip(".")
-    steps = join_advice(" ", [*(finding.next_step for finding in failures), "Then run this again."])
+    steps = join_advice(" ", [*dict.fromkeys(finding.next_step for finding in failures), "Then run this again."])
     return Refusal(failures[0].code, f"{effect}. {causes}", steps)

@@ -151,6 +151,12 @@ AUTH_NOT_IN_SNAPSHOT = VersionRule(
     since=(3, 4, 0),
 )
 
+# etcd issues 21636 and 14382 (PR 14429): a request about alarms, which each rejected write causes, stores no index.
+ALARMS_OUTRUN_DATABASE = VersionRule(
+    "a member cannot start again if it takes a Raft snapshot after rejected writes or alarm queries",
+    {(3, 5): 5},
+    since=(3, 5, 3),
+)
 
 # etcd issue 20340: a member that replays the promotion of a learner panics on startup (fixed in 3.6.4).
 PROMOTION_REPLAY_PANICS = VersionRule(
@@ -207,6 +213,7 @@ CRITICAL_BUGS = (
     INCONSISTENT_AFTER_CRASH,
     REVISION_DIFFERS_AFTER_DEFRAG,
     AUTH_NOT_IN_SNAPSHOT,
+    ALARMS_OUTRUN_DATABASE,
     PROMOTION_REPLAY_PANICS,
     SECURITY_ADVISORIES,
 )

@@ -8,7 +8,6 @@ If the member is running, the result is valid only for the time of the read.
 
 from __future__ import annotations
 
-import os
 import time
 import typing as t
 from dataclasses import replace
@@ -21,8 +20,9 @@ from ..._formats.bbolt.database_content import DatabaseContent
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.raft.stored_members import InvalidMember, Members, StoredMember, apply_member_changes, members_in_v2
 from .data_dir import inspect_data_dir
-from .database_file import database_path, open_database, read_database, stable_content
+from .database_file import database_path, open_database, stable_content
 from .raft_files import Raft, Unreadable, read_raft
+from .snapshot_gap import gap_before
 
 _LOG_WRITE_SECONDS = 1.0
 
@@ -52,7 +52,9 @@ def read_data_directory(data_dir: str, wal_dir: str = "", counts_keys: bool = Fa
         if str(error) in directory.damaged:
             return directory
         return _with_damage(directory, str(error))
-    missing = _why_incomplete(raft, directory) or _why_database_is_behind(data_dir, raft, directory)
+    missing = _why_incomplete(raft, directory)
+    if not missing and directory.database_readable:
+        missing = gap_before(data_dir, _start_index(raft, directory))
     if missing:
         directory = _with_damage(directory, missing)
     return _with_log(directory, raft, content)
@@ -79,23 +81,11 @@ def _reads_snap_files(directory: DataDirectory) -> bool:
     return minor is not None and minor < (3, 7)
 
 
-def _why_database_is_behind(data_dir: str, raft: Raft, directory: DataDirectory) -> str:
-    """Returns why etcd cannot continue from the database to the WAL, or an empty string if it can.
-
-    See server/storage/backend.go RecoverSnapshotBackend.
-    """
-    applied_index = directory.consistent_index or 0
-    start = raft.snapshot.index if raft.snapshot else 0
+def _start_index(raft: Raft, directory: DataDirectory) -> int:
+    """Returns the index of the snapshot from which etcd starts, or 0 if there is none."""
     if raft.log.snapshots and not _reads_snap_files(directory):
-        start = raft.log.snapshot_index
-    received_database = os.path.join(data_dir, "member", "snap", f"{start:016x}.snap.db")
-    if applied_index >= start or not directory.database_readable or os.path.exists(received_database):
-        return ""
-    # A running member may have taken the snapshot after its database was read.
-    current = read_database(data_dir)
-    if current is None or current.consistent_index != directory.consistent_index:
-        return ""
-    return f"etcd starts from the snapshot at entry {start}, but the database ends with entry {applied_index}"
+        return raft.log.snapshot_index
+    return raft.snapshot.index if raft.snapshot else 0
 
 
 def inspect_database(path: str, counts_keys: bool) -> tuple[DatabaseContent | None, DataDirectory]:

@@ -15,7 +15,7 @@ from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.deploy.move import RESTART
 from ..._core.diagnosis.disks import disk_faults
 from ..._core.member.plan import RUNNING, STARTED, Goal
-from ..._core.refusals.start import refuse_failures
+from ..._core.refusals.start import gap_findings, refuse_failures
 from ..._core.rollout.rollback import only_lags_or_lost_vote
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
@@ -25,6 +25,7 @@ from ..cluster.observe import observe
 from ..cluster.startup import wait_for_response
 from ..cluster.waiting import Clock
 from ..data.data_dir import inspect_data_dir
+from ..data.snapshot_gap import find_gap
 from ..host.disks import find_and_test_disks
 from ..host.etcd_process import running_settings
 from ..host.programs import Runner
@@ -174,13 +175,14 @@ def running_directories(run: Runner, unit: str) -> tuple[str, str]:
     return settings.get("data-dir", ""), settings.get("wal-dir", "")
 
 
-def require_writable(name: str, data_dir: str, wal_dir: str, accept: t.Container[str]) -> None:
-    """Raises Refused if a member could not start again, because one of its disks accepts no writes.
+def require_startable(name: str, data_dir: str, wal_dir: str, accept: t.Container[str]) -> None:
+    """Raises Refused if a member could not start again, because of its data or a disk that accepts no writes.
 
     Does nothing if the directories are unknown or have no data, as with paths in a container.
     """
     if not data_dir or inspect_data_dir(data_dir, wal_dir).is_vacant:
         return
     refusal = refuse_failures(disk_faults(name, find_and_test_disks(data_dir, wal_dir)), accept)
+    refusal = refusal or refuse_failures(gap_findings(name, find_gap(data_dir, wal_dir)), accept=())
     if refusal:
         raise Refused(refusal)

@@ -13,7 +13,7 @@ from ...records.discovery import Discovery
 from ...records.options import Options
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
-from ...refusals.start import UNABLE_TO_START, refuse_failures
+from ...refusals.start import UNABLE_TO_START, gap_findings, refuse_failures
 from ...state.finding import Finding
 from ...state.hosts import UNREADABLE
 from ...state.quorum import Quorum
@@ -56,7 +56,7 @@ def check_unreadable_disks(run: Run) -> t.Iterator[Refusal]:
 
 
 def check_disks(run: Run) -> t.Iterator[Refusal]:
-    """Refuses a plan that stops a member whose disk may keep it from starting again, or whose vote is needed."""
+    """Refuses a plan that stops a member whose disk or data may prevent its next start, or whose vote is needed."""
     plan = run.plan
     stopped = {*plan["restart"], *plan.get("upgrade", ()), *plan.get("downgrade", ())}
     findings = _findings_of_running(run, stopped)
@@ -66,13 +66,15 @@ def check_disks(run: Run) -> t.Iterator[Refusal]:
         may_restart = host.member_name in plan["start"] and host.observed["host"]["running"]
         if host.member_name in replaced or may_restart:
             findings += _faults(host)
+        if may_restart:
+            findings += _gaps(host)
     removed = {move["member"]["name"] for move in plan["plan"] if move["action"] == "remove"}
     refusals = list(_refusals(run, dict.fromkeys(findings)))
     yield from refusals or check_remaining_disks(run, plan["members"], stopped | removed)
 
 
 def check_disks_of(run: Run, stopped: t.Container[str]) -> t.Iterator[Refusal]:
-    """Refuses to stop the running members named in `stopped` if a disk may keep them from starting again."""
+    """Refuses to stop the running members named in `stopped` if a disk or their data may prevent their next start."""
     return _refusals(run, _findings_of_running(run, stopped))
 
 
@@ -94,13 +96,18 @@ def check_remaining_disks(run: Run, members: t.Sequence[MemberData], stopped: t.
 
 
 def _findings_of_running(run: Run, names: t.Container[str]) -> list[Finding]:
-    """Returns the findings about the disks of the named members, except those that are stopped already."""
+    """Returns the findings about the disks and data of the named members, except those that are stopped already."""
     findings: list[Finding] = []
     for host in run.everywhere:
         # An attempt to start a member that is already stopped does no harm.
         if host.member_name in names and host.observed["host"]["running"]:
             findings += disk_findings(host.member_name, host.observed)
+            findings += _gaps(host)
     return findings
+
+
+def _gaps(run: Run) -> t.Iterator[Finding]:
+    return gap_findings(run.member_name, run.observed["host"]["data_dir"].get("snapshot_gap"))
 
 
 def _faults(run: Run) -> list[Finding]:

@@ -111,6 +111,14 @@ def test_member_with_a_failed_disk_is_restarted_only_with_its_own_code(
     assert host.etcd_restart("m1", accept=among_unrelated(code), check_mode=check_mode).changed
 
 
+def test_snapshot_gap_that_opens_during_the_wait_prevents_the_restart(host, monkeypatch, tmp_path):
+    write_member(tmp_path / "member")
+    monkeypatch.setattr(module, "running_directories", lambda _run, _unit: (str(tmp_path), ""))
+    monkeypatch.setattr(restart, "find_gap", lambda *_paths: "" if host.cluster.leader == 1 else "a gap")
+    run = host.etcd_restart("m1")
+    assert (run.refusal, host.restarts) == ("would_not_start", []), run
+
+
 @pytest.mark.option("manifest", "data_dir")
 def test_static_pod_is_restarted_instead_of_the_unit(host, monkeypatch, tmp_path):
     first_pid = host.pid

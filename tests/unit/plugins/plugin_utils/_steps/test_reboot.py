@@ -16,14 +16,14 @@ GATE = "etcd_gate stoppable"
 INSPECTION = "host_info"
 
 
-@pytest.mark.parametrize(("tasks", "labels"), [("patch.yml", [INSPECTION, GATE]), ("", [])])
+@pytest.mark.parametrize(("tasks", "labels"), [("patch.yml", [GATE, INSPECTION]), ("", [])])
 def test_a_hook_waits_for_the_gate(tasks, labels):
     assert play("reboot.before_hook", Run("reboot", before_reboot_tasks=tasks).context(move=TURN)).labels == labels
 
 
 def test_a_reboot_waits_for_the_gate_and_ends_with_a_lease_and_a_running_member():
     state = Run("reboot").context(move=TURN)
-    assert play("reboot.before", state).labels == [INSPECTION, GATE]
+    assert play("reboot.before", state).labels == [GATE, INSPECTION]
     assert play("reboot.after", state).labels == [RENEWAL, "etcd_gate running"]
 
 
@@ -34,10 +34,17 @@ def test_a_disk_that_has_failed_since_the_plan_stops_the_reboot(name, accept, ou
     assert play(name, state, host_info={"disks": [BROKEN]}).outcome == outcome
 
 
+@pytest.mark.parametrize("name", ["reboot.before_hook", "reboot.before"])
+def test_a_snapshot_gap_that_has_opened_since_the_plan_stops_the_reboot(name):
+    state = Run("reboot", before_reboot_tasks="patch.yml").context(move=TURN)
+    host = {"running": True, "data_dir": {"snapshot_gap": "a gap"}}
+    assert play(name, state, host_info={"host": host}).outcome == "would_not_start"
+
+
 def test_a_disabled_member_is_started_before_its_dependents():
     run = Run("reboot")
     run.observed()["service"].update(enabled=False, dependents=["app.service"])
-    assert play("reboot.before", run.context(move=TURN)).labels[1:] == [GATE, "member_service record_dependents"]
+    assert play("reboot.before", run.context(move=TURN)).labels[2:] == ["member_service record_dependents"]
     after = play("reboot.after", run.context(move=TURN)).labels
     assert after[1:] == ["member_service start", "etcd_gate running", "member_service start_dependents"]
 

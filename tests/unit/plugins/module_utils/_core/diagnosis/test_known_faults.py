@@ -73,6 +73,9 @@ def test_unknown_versions_get_no_warning(release):
 def test_every_advisory_and_critical_bug_is_listed_once():
     finding = warning(running("3.5.1 3.5.8 3.6.0", features=None))
     bugs = {rule.summary for rule in versions.CRITICAL_BUGS if rule is not versions.SECURITY_ADVISORIES}
+    # No three versions have all of them.
+    bugs.remove(versions.ALARMS_OUTRUN_DATABASE.summary)
+    assert versions.ALARMS_OUTRUN_DATABASE.summary in warning(running("3.5.4"))["evidence"]
     bugs.add(versions.RECEIVED_SNAPSHOT_NOT_SYNCED.summary)
     assert listed(finding) == list(ADVISORIES)
     assert bugs <= set(finding["evidence"])
@@ -92,6 +95,13 @@ def test_every_advisory_and_critical_bug_is_listed_once():
 )
 def test_only_features_that_are_known_to_be_off_are_left_out(state, expected):
     assert features_of(warning(running("3.5.16", **state))) == expected
+
+
+def test_a_member_that_would_not_start_is_a_failure_on_any_version():
+    incident = running("3.7.99")
+    incident.host("h2")["data_dir"]["snapshot_gap"] = "a gap"
+    found = [(finding["code"], finding["severity"], finding["member"]) for finding in incident.findings()]
+    assert found == [("would_not_start", "failure", "n2")]
 
 
 def test_one_member_with_a_feature_is_enough():

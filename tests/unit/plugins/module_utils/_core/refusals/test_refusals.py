@@ -179,6 +179,7 @@ FROM_ELSEWHERE = {
     "no_survivor",
     "recovery_unconfirmed",
     "survivor_behind",
+    "would_not_start",
     "data_in_use",
     "data_damaged",
 }

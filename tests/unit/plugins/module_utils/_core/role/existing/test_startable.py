@@ -90,6 +90,26 @@ def scope_codes(run):
     return [refusal.code for refusal in check_plan_scope(run.context())]
 
 
+@pytest.mark.parametrize("kind", ["restart", "upgrade", "downgrade", "start"])
+@pytest.mark.parametrize(
+    ("stopped", "is_running", "codes"), [("n2", True, ["would_not_start"]), ("n1", True, []), ("n2", False, [])]
+)
+def test_a_member_with_a_snapshot_gap_is_not_stopped(kind, stopped, is_running, codes):
+    run = Run()
+    run.plan[kind] = [stopped]
+    run.host("h2")["running"] = is_running
+    run.host("h2")["data_dir"]["snapshot_gap"] = "a gap"
+    assert scope_codes(run) == codes
+
+
+@pytest.mark.parametrize("action", ["wipe", "restore"])
+def test_data_with_a_snapshot_gap_can_be_replaced(action):
+    run = Run()
+    run.moves(move(action, 2))
+    run.host("h2")["data_dir"]["snapshot_gap"] = "a gap"
+    assert scope_codes(run) == []
+
+
 @pytest.mark.parametrize("action", ["wipe", "restore"])
 @pytest.mark.parametrize(("disk", "codes"), [(BROKEN, ["disk_error"]), ({**DISK, "free": 0}, [])])
 def test_new_data_needs_a_disk_that_works_but_may_be_full(action, disk, codes):
