@@ -95,7 +95,7 @@ QUORUM = (
     in_step(
         "reboot",
         "a reboot omits the member's name from the gate",
-        'gate_call(step, "stoppable", step.run.member_name, accept',
+        'gate_call(step, "stoppable", run.member_name, accept',
         'gate_call(step, "stoppable", accept',
     ),
     in_step(
