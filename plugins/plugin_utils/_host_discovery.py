@@ -15,8 +15,10 @@ from ansible.utils.display import Display
 
 from ..module_utils._core.config.host_network import HostNetwork
 from ..module_utils._core.records.discovery import Data, Discovery
+from ..module_utils._core.refusals.refusal import Refusal
+from ..module_utils._core.refusals.refused import Refused
 from ..module_utils._core.role.run.operations import Operation
-from ..module_utils._formats.bounded import MAX_YAML_BYTES, LimitExceeded, require_depth, require_size
+from ..module_utils._formats.bounded import MAX_YAML_BYTES, require_depth, require_size
 from ..module_utils._functions import host_discovery
 from ._call import Call
 from ._role_variables import DEFAULT_ADDRESS, RoleVariables
@@ -40,7 +42,7 @@ class HostDiscovery:
             if is_required:
                 raise
             return {}
-        except (AnsibleError, LimitExceeded) as error:
+        except (AnsibleError, Refused) as error:
             if not operation.tolerates_unreadable_hosts:
                 raise
             host = self._target.variables["inventory_hostname"]
@@ -104,7 +106,9 @@ def _parse_yaml(path: str, text: str) -> t.Any:
 
 
 def _unless_failed(result: Data) -> Data:
-    """Returns a result. Raises AnsibleActionFail if it is a failure."""
+    """Returns a result. Raises Refused for a refusal, and AnsibleActionFail for another failure."""
+    if result.get("refusal"):
+        raise Refused(Refusal(*(result["refusal"][name] for name in ("code", "message", "next_step"))))
     if result.get("failed"):
         raise AnsibleActionFail(f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip())
     return result

@@ -11,6 +11,7 @@ from __future__ import annotations
 import gzip
 import json
 import re
+import shutil
 from contextlib import closing
 from pathlib import Path
 
@@ -212,6 +213,25 @@ def test_restore_gets_the_right_file_and_is_finished(cluster, tmp_path):
         cluster.shell(name, f"systemctl stop etcd; mv {MEMBER} {MEMBER}.new")
     assert arguments_in(advice(cluster, "restore_interrupted", "restart"), "restore")
     day_two.succeeds(cluster, "restore", **restore)
+
+
+@pytest.mark.follows("limit_exceeded", foreign=True)
+@foreign_only
+def test_input_beyond_a_limit_is_replaced(cluster, tmp_path):
+    download = tmp_path / "download"
+    download.joinpath(*"d" * 100).mkdir(parents=True)
+    shutil.copytree(Path(day_two.back_up(cluster)).parent, download / "backups")
+    restore = {"restore_until": "end", "forget": "etcd"}
+    advice(cluster, "limit_exceeded", "restore", restore_from=str(download), **restore)
+    day_two.succeeds(cluster, "restore", "--check", restore_from=str(download / "backups"), **restore)
+
+    cluster.shell("node3", "cp -a /etc/default/etcd /root/etcd; truncate -s 1G /etc/default/etcd")
+    try:
+        advice(cluster, "limit_exceeded", "restart")
+        advice(cluster, "limit_exceeded", "status")
+    finally:
+        cluster.shell("node3", "mv /root/etcd /etc/default/etcd")
+    day_two.succeeds(cluster, "restart", "--check")
 
 
 @pytest.mark.follows("restart_failed", "timeout", foreign=True)
