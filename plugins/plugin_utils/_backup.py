@@ -14,6 +14,7 @@ from ..module_utils._core.backup.snapshots import Retention, Snapshot
 from ..module_utils._core.refusals.advice import render_advice
 from ..module_utils._functions.failures import failure_result
 from ..module_utils._functions.results import Failed, Result
+from ..module_utils._functions.transfers import refusing_os_errors
 from ..module_utils._operations.backup.age import check_recipients, is_encrypted
 from ..module_utils._operations.backup.backups import (
     rehearsal_status,
@@ -33,7 +34,6 @@ from ..module_utils._operations.backup.encrypted import (
 from ..module_utils._operations.backup.offsite import copy_offsite
 from ..module_utils._operations.backup.snapshot_input import open_snapshot, refusals_naming
 from ..module_utils._operations.backup.snapshot_records import record_warnings, snapshot_data
-from ..module_utils._operations.backup.verification import path_error
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..module_utils._operations.host import git_ignore
 from ..module_utils._operations.host.job_status import update_last_run
@@ -86,7 +86,7 @@ class Backups:
         lacks_recipients = not (storage.recipients or storage.allows_plaintext)
         if lacks_recipients and storage.offsite_command:
             raise Refused(plain_upload("offsite_command"))
-        with self._refusing_os_errors(), self._caller.staging() as staging:
+        with refusing_os_errors(self._directory), self._caller.staging() as staging:
             with progress(lambda: "Taking the snapshot"):
                 staged = stage(staging.path)
             if staged.get("failed"):
@@ -114,7 +114,7 @@ class Backups:
 
         The two functions get the path of the upload on the host, and `check_room` also its size.
         """
-        with self._refusing_os_errors(), self._caller.staging() as staging:
+        with refusing_os_errors(self._directory), self._caller.staging() as staging:
             with self._opened(path, max_size, skip_hash_check) as snapshot:
                 described = snapshot_data(snapshot._replace(path=path))
                 fields = {"snapshot": described, "seconds": None, "bytes_per_second": None}
@@ -127,13 +127,6 @@ class Backups:
             git_ignore.ignore_directory(self._directory, git_ignore.BACKUPS)
             self._warn(update_last_run(self._directory, rehearsal_status(path, error), snapshot.peer_addresses))
         return {**outcome, **fields, "failed": bool(error)}
-
-    @contextlib.contextmanager
-    def _refusing_os_errors(self) -> t.Iterator[None]:
-        try:
-            yield
-        except OSError as error:
-            raise path_error(self._directory, error) from error
 
     @contextlib.contextmanager
     def _opened(self, path: str, max_size: int | None, skip_hash_check: bool) -> t.Iterator[Snapshot]:

@@ -26,12 +26,12 @@ from ..module_utils._core.output.lines import wrap
 from ..module_utils._functions import member_binaries, release_archive
 from ..module_utils._functions.failures import failure_result
 from ..module_utils._functions.results import Failed
+from ..module_utils._functions.transfers import refusing_os_errors
 from ..module_utils._module.arguments import ACCEPT, CONNECTION
 from ..module_utils._module.option_forms import InvalidOption, parse_options
 from ..module_utils._operations.archive.bucket import Bucket, Selected
 from ..module_utils._operations.archive.bucket_files import parse_location
 from ..module_utils._operations.backup.snapshot_records import snapshot_data
-from ..module_utils._operations.backup.verification import path_error
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..module_utils._operations.restore.drill import (
     Drilled,
@@ -68,11 +68,8 @@ def run_drill(action: Action, task_args: Result, task_vars: Result, check_mode: 
     options = _parse(task_args)
     if sys.platform != "linux":
         raise Refused(drill.needs_linux())
-    try:
-        with _plaintext.temporary_directory() as work:
-            return _drill(action, options, task_vars, work, check_mode)
-    except OSError as error:
-        raise path_error(options["src"], error) from error
+    with refusing_os_errors(options["src"]), _plaintext.temporary_directory() as work:
+        return _drill(action, options, task_vars, work, check_mode)
 
 
 def _parse(task_args: Result) -> Result:

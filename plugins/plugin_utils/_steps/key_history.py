@@ -12,10 +12,10 @@ from ...module_utils._core.records.keys import KeyHistoryData
 from ...module_utils._core.role.data import key_history
 from ...module_utils._core.role.data.restore_source import older_backups_text
 from ...module_utils._functions import member_keys
+from ...module_utils._functions.transfers import refusing_os_errors
 from ...module_utils._operations.backup.backups import staging_file, store_snapshot
 from ...module_utils._operations.backup.encrypted import store_encrypted
 from ...module_utils._operations.backup.saved_history import state_digest
-from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.host import git_ignore
 from ...module_utils._operations.keys.history import search_history
 from .. import _plaintext
@@ -48,14 +48,11 @@ def _save_and_list(step: Step) -> Result:
     """Takes and stores the snapshot, and shows its deletions. Returns them with the snapshot's path."""
     run = step.run
     directory = key_history.directory(run)
-    try:
-        with _stored_snapshot(step, directory) as (path, plain_path):
-            step.add_plan(key_history.plan_text(run))
-            step.show(f"The history is saved in {path}.")
-            with progress(lambda: "Searching the history"):
-                history = search_history(plain_path)
-    except OSError as error:
-        raise path_error(directory, error) from error
+    with refusing_os_errors(directory), _stored_snapshot(step, directory) as (path, plain_path):
+        step.add_plan(key_history.plan_text(run))
+        step.show(f"The history is saved in {path}.")
+        with progress(lambda: "Searching the history"):
+            history = search_history(plain_path)
     step.show(key_history.history_text(run, path, history))
     step.show(key_history.saved_text(run, path, history["last_revision"]))
     return {"path": path, "history": history}

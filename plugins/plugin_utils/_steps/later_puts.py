@@ -24,8 +24,8 @@ from ...module_utils._core.role.data import key_restore, later_sources, replay
 from ...module_utils._core.role.data.key_commands import later_puts_text
 from ...module_utils._core.role.data.later_sources import Span
 from ...module_utils._core.role.data.later_states import backup_state, stored_states
+from ...module_utils._functions.transfers import refusing_os_errors
 from ...module_utils._operations.archive.known_states import survey_around
-from ...module_utils._operations.backup.verification import path_error
 from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.keys.sources import read_history, read_increments, read_leases
 from .._step import End, Step
@@ -42,10 +42,8 @@ def check(step: Step, bundle: Bundle | None, found: SearchData | wal.Unusable, h
         is_complete = later_sources.has_own_wal(run) and not has_other_history
     if is_complete or not later_sources.needs_search(run):
         return
-    try:
+    with refusing_os_errors(run.options["restore_from"]):
         _OtherSources(step).check(bundle)
-    except OSError as error:
-        raise path_error(run.options["restore_from"], error) from error
 
 
 def _check_logged(step: Step, found: SearchData) -> None:

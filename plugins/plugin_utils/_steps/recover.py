@@ -18,9 +18,10 @@ from ...module_utils._core.role.run.names import check_survivor_name
 from ...module_utils._core.role.run.requests import recovery_hosts
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import etcd_data_dir_info, recovery_plan
+from ...module_utils._functions.transfers import refusing_os_errors
 from ...module_utils._operations.backup import snapshot_records
 from ...module_utils._operations.backup.encrypted import store_encrypted
-from ...module_utils._operations.backup.verification import path_error, read_snapshot
+from ...module_utils._operations.backup.verification import read_snapshot
 from ...module_utils._operations.data.member_data import stored_key_count
 from ...module_utils._operations.host import git_ignore
 from ...module_utils._operations.restore.contents import read_contents
@@ -160,11 +161,9 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
 
 def _store_encrypted(run: Run, file: str) -> str:
     """Stores an encrypted copy of a snapshot in the backup directory, and returns the copy's path."""
-    try:
+    with refusing_os_errors(run.options["backup_dir"]):
         git_ignore.ignore_directory(run.options["backup_dir"], git_ignore.BACKUPS)
         return store_encrypted(read_snapshot(file), run.options["backup_dir"], run.options["backup_recipients"]).path
-    except OSError as error:
-        raise path_error(run.options["backup_dir"], error) from error
 
 
 @reads(EACH_HOST)

@@ -19,7 +19,7 @@ from ...module_utils._core.role.data import deletions, key_restore, quota, repla
 from ...module_utils._core.role.data.key_commands import source_file, without_conflicts_text
 from ...module_utils._core.role.data.key_history import check_revision, history_text, selected_revision
 from ...module_utils._functions import member_keys
-from ...module_utils._operations.backup.verification import path_error
+from ...module_utils._functions.transfers import refusing_os_errors
 from ...module_utils._operations.keys.selection import select_keys
 from .._call import Call
 from .._compat import Data
@@ -209,15 +209,13 @@ def _select_on_controller(step: Step, source: HostFile | None) -> tuple[str, t.A
     """Extracts the selected keys to a file on the controller. Returns its path, and the managers of the keys."""
     patterns = step.run.options["restore_keys"]
     revision = selected_revision(step.run)
-    try:
+    with refusing_os_errors(step.run.options["restore_from"]):
         selected = snapshot_files.new_file()
         if source and source["is_temporary"]:
             unmatched, managers = select_keys(snapshot_files.fetch_file(step, source), patterns, selected)
         else:
             with snapshot_files.on_controller(step) as backup:
                 unmatched, managers = select_keys(backup, patterns, selected, revision)
-    except OSError as error:
-        raise path_error(step.run.options["restore_from"], error) from error
     require_accepted(step, check_patterns(unmatched))
     return selected, managers
 

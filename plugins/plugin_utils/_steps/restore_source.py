@@ -21,6 +21,7 @@ from ...module_utils._core.role.data.key_commands import with_identity_text
 from ...module_utils._core.role.run.group import query_host
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import member_backups
+from ...module_utils._functions.transfers import refusing_os_errors
 from ...module_utils._operations.archive.bucket import Bucket, Selected
 from ...module_utils._operations.archive.bucket_files import parse_location
 from ...module_utils._operations.backup.age import is_encrypted
@@ -29,7 +30,7 @@ from ...module_utils._operations.backup.encrypted import decrypt_into
 from ...module_utils._operations.backup.saved_history import continues_history
 from ...module_utils._operations.backup.snapshot_input import open_snapshot, refusals_naming
 from ...module_utils._operations.backup.snapshot_records import SUFFIX, read_record, record_warnings, snapshot_data
-from ...module_utils._operations.backup.verification import path_error, read_snapshot, with_name
+from ...module_utils._operations.backup.verification import read_snapshot, with_name
 from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.data.known_state import named_state
 from ...module_utils._operations.restore.contents import read_contents
@@ -100,7 +101,7 @@ def verify(step: Step) -> Result:
     path = os.path.abspath(step.run.options["restore_from"])
     origin: Data = {**_ON_CONTROLLER, "host": located[0] if located else ""}
     file = path
-    try:
+    with refusing_os_errors(path):
         if located:
             host, host_file = located
             on_host: HostFile = {"host": host, "path": path, "is_temporary": False}
@@ -119,8 +120,6 @@ def verify(step: Step) -> Result:
                 live = _read_from_cluster(step, file, refused.refusal)
                 return {**origin, "is_live": True, **_describe_on_controller(step, live, path, is_local=False)}
         return {**origin, **_describe_on_controller(step, file, path, is_local=not located)}
-    except OSError as error:
-        raise path_error(path, error) from error
 
 
 def _read_from_cluster(step: Step, file: str, cause: Refusal) -> str:
@@ -144,14 +143,12 @@ def _read_from_cluster(step: Step, file: str, cause: Refusal) -> str:
 
 def _select_from(step: Step, location: Location) -> Result:
     """Selects and verifies a backup and its increments in a directory. Returns the same as `verify`."""
-    try:
+    with refusing_os_errors(location.directory):
         selected = _search_directory(step, location)
         file = selected.snapshot.path
         snapshot = snapshot_data(selected.snapshot._replace(path=selected.path))
         database = read_contents(file, file, selected.snapshot.key_count)
         contents = restore_plan.describe_contents(step, snapshot, database, file)
-    except OSError as error:
-        raise path_error(location.directory, error) from error
     selection = _selection(selected, [*selected.states, *selected.others], location)
     origin = {**_ON_CONTROLLER, "is_encrypted": file != selected.path}
     return {"snapshot": snapshot, **contents, **origin, "selection": selection}

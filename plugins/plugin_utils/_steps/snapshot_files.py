@@ -16,9 +16,10 @@ from ...module_utils._core.backup.snapshots import Snapshot
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import member_keys, transfers
+from ...module_utils._functions.transfers import refusing_os_errors
 from ...module_utils._operations.backup.backups import verify_fetched
 from ...module_utils._operations.backup.snapshot_input import is_plain, open_snapshot
-from ...module_utils._operations.backup.verification import path_error, require_unchanged
+from ...module_utils._operations.backup.verification import require_unchanged
 from ...module_utils._operations.host.release_archive import checksum_of
 from .. import _plaintext
 from .._call import Call
@@ -87,10 +88,8 @@ def upload(step: Step, host: str, file: str, staging: Staging, copies: int = 1) 
 
 def keep(host: str, staging: Staging) -> HostFile:
     """Leaves a temporary file on its host, and notes it for deletion when the run ends."""
-    try:
+    with refusing_os_errors("the controller's temporary directory"):
         _plaintext.note_host_file(host, staging.path)
-    except OSError as error:
-        raise path_error("the controller's temporary directory", error) from error
     return {"host": host, "path": staging.keep(), "is_temporary": True}
 
 
@@ -99,7 +98,7 @@ def on_controller(step: Step) -> t.Iterator[str]:
     """Yields the snapshot as a plain file on the controller. An OSError in the block becomes a refusal."""
     contents = step.run.snapshot_contents
     snapshot = step.run.snapshot["snapshot"]
-    try:
+    with refusing_os_errors(snapshot["path"]):
         if contents["on_host"]:
             file = fetch_file(step, contents["on_host"])
             require_unchanged(file, snapshot["sha256"], snapshot["path"])
@@ -109,8 +108,6 @@ def on_controller(step: Step) -> t.Iterator[str]:
         else:
             with open_snapshot(contents["file"], **snapshot_limits(step.run)) as unpacked:
                 yield unpacked.path
-    except OSError as error:
-        raise path_error(snapshot["path"], error) from error
 
 
 @reads(CONTROLLER)
@@ -135,14 +132,12 @@ def place_copy(step: Step, old_sha256: str, *then: Call[Result]) -> list[Data]:
     if on_host and on_host["host"] == run.host:
         call = Call(transfers.place, path=on_host["path"], is_temporary=on_host["is_temporary"], target=target)
         return step.calls(call, *then)[1:]
-    try:
+    with refusing_os_errors(file):
         if not step.may_write or (old_sha256 and checksum_of(file, "sha256") == f"sha256:{old_sha256}"):
             return step.calls(*then)
         with step.staging() as staging:
             staging.upload(file)
             return step.calls(Call(transfers.place, path=staging.path, is_temporary=True, target=target), *then)[1:]
-    except OSError as error:
-        raise path_error(file, error) from error
 
 
 @reads(CONTROLLER)
