@@ -90,11 +90,20 @@ def _fault_remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Te
         ),
         FOREIGN: either(advise("Remove {} first ({}).", names, removal), "Correct the client URLs that it advertises."),
         NOT_FOLLOWING: f"Check the disks of {names} and the leader, and the network between them.",
-        ALARMED: advise("Fix the cause of the alarm on {} first, then disarm it ({}).", names, terms.DISARM),
+        ALARMED: alarm_remedy(cluster, voters),
         LAGGING: f"Wait until {names} has caught up.",
         VOTE_LOST: vote_remedy(voters[0]),
     }
     return remedies[kind]
+
+
+def alarm_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:
+    """Returns the next step if some of the members are unhealthy only because of an alarm; otherwise empty."""
+    faults = ((member, diagnosis(cluster, member)) for member in members)
+    alarmed = [member for member, fault in faults if fault and fault.kind == ALARMED]
+    if not alarmed:
+        return ""
+    return advise("Fix the cause of the alarm on {} first, then disarm it ({}).", join_labels(alarmed), terms.DISARM)
 
 
 def snapshot_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:

@@ -11,6 +11,7 @@ from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import Advice, Text, advise, either, in_order
 from ...refusals.quorum import (
+    alarm_remedy,
     check_vote_not_lost,
     describe_unhealthy,
     endpoints_remedy,
@@ -88,6 +89,7 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
         snapshot_remedy(cluster, cluster.voters)
         or endpoints_remedy(cluster, cluster.voters)
         or links_remedy(cluster)
+        or alarm_remedy(cluster, peers)
         or advise("Bring the other members back first ({}).", terms.START),
         before=before,
         after=after,
@@ -117,7 +119,9 @@ def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool =
 
 def unhealthy_remedy(cluster: Cluster, member: Member) -> Text:
     """Returns the next step for a member that has not become healthy."""
-    remedy = snapshot_remedy(cluster, [member]) or endpoints_remedy(cluster, [member])
+    remedy = (
+        snapshot_remedy(cluster, [member]) or endpoints_remedy(cluster, [member]) or alarm_remedy(cluster, [member])
+    )
     if remedy:
         return remedy
     check = "Check its log and the network between the peer URLs."

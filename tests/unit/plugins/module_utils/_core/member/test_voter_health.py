@@ -8,6 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import STARTED, STOPPABLE, Goal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import FINAL, WAIT
 
 from tests.support.next_steps import module_step
@@ -116,6 +118,12 @@ def test_single_alarmed_voter_is_advised_to_disarm(kind):
         module_step(found) == "Fix the cause of the alarm on m1 first, then disarm it (etcd_alarm with state: absent)."
     )
     assert found.retry_policy == FINAL
+
+
+@pytest.mark.parametrize("goal", [Goal(STOPPABLE, Identity("m1")), Goal(STARTED, Identity("m2"))])
+def test_a_gate_advises_to_disarm_an_alarm_instead_of_starting_a_running_member(goal):
+    found = refusal(cluster(healthy("m1"), alarmed("m2", "NOSPACE"), alarmed("m3", "NOSPACE")), goal)
+    assert "etcd_alarm" in module_step(found)
 
 
 def test_a_voter_that_lags_counts_as_down_and_is_waited_for():
