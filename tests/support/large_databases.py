@@ -106,7 +106,7 @@ def _prepare_replay(directory, count):
     changes = checkpoints.read_changes(original, 1, checkpoints.read_checkpoint(original))
     header = Header(Base("backup", 1, "", 0), "c1", "a1", 2, last, "", "", 0, 0, False)
     file = io.BytesIO()
-    IncrementWriter(file).finish(header._replace(checkpoint=changes.checkpoint, since=1), b"".join(changes.versions))
+    IncrementWriter(file).finish(header._replace(checkpoint=changes.checkpoint, since=1), changes.versions)
     with (directory / "bundle").open("wb") as output:
         bundle.append(output, header.name.text, file, len(file.getvalue()))
 

@@ -39,6 +39,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._functions.release_arc
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.runner import run_function
 from ansible_collections.quorum.etcd.plugins.module_utils._module.job import read_settings
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bucket_files import BucketFiles
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.increment_file import Increment
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import past_revisions, snapshot_input
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import checkpoints, raft_files
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery import host_files
@@ -216,6 +217,13 @@ def test_large_zip_entry_that_cannot_be_streamed_is_refused(method):
         archive.writestr("db", b"")
         archive.getinfo("db").file_size = 2**30
     raised_within(MIB, list_databases, io.BytesIO(file.getvalue()))
+
+
+def test_large_header_of_an_increment_is_refused():
+    file = io.BytesIO()
+    with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
+        archive.writestr("increment.json", bytes(64 * MIB))
+    raised_within(bounded.MAX_FILE_BYTES + 8 * MIB, Increment, file, "increment")
 
 
 # Calls that read a file whole. The reason for each exception is beside it.

@@ -35,11 +35,14 @@ def increments_in(path: str) -> t.Iterator[Increment]:
 
 
 def archived_changes(path: str, last: Checkpoint) -> t.Iterator[Changes]:
-    """Yields the key versions of the increments in a bundle file, up to the increment with the checkpoint `last`."""
+    """Yields the key versions of the increments in a bundle file, up to the increment with the checkpoint `last`.
+
+    Those of each increment can be read only once, and only until the next are yielded.
+    """
     for increment in increments_in(path):
         checkpoint = increment.header.checkpoint
         if checkpoint:
-            yield Changes(increment.header.since, checkpoint, [increment.versions()])
+            yield Changes(increment.header.since, checkpoint, increment.versions())
         if checkpoint == last:
             return
 

@@ -12,7 +12,9 @@ import zipfile
 import zlib
 
 from ..._core.archive.increments import Base, Header
-from ..._core.backup.checkpoints import Checkpoint
+from ..._core.backup.checkpoints import VERSION, Checkpoint
+from ..._formats.bbolt.archives import open_zip
+from ..._formats.bounded import read_chunks, read_stream
 from ..._formats.raft.write_ahead_log import Torn, encode_frame, read_frames
 from ..._formats.wire_format import Fields, Malformed, decode, encode
 from ..host.stored_format import StoredFormat, field
@@ -20,7 +22,7 @@ from ..host.stored_format import StoredFormat, field
 _HEADER = "increment.json"
 _ENTRIES = "entries"
 _VERSIONS = "versions"
-_CHUNK_BYTES = 1 << 20
+_VERSIONS_PER_PIECE = 4096
 # zipfile raises all of these for a damaged directory or stream.
 _DAMAGE = (zipfile.BadZipFile, zlib.error, EOFError, KeyError, RuntimeError, ValueError, Torn, Malformed)
 _FORMAT = StoredFormat("increment", version=1, if_newer="Upgrade the collection.", if_unreadable="Copy it again.")
@@ -44,13 +46,14 @@ class IncrementWriter:
         self._checksum.update(frame)
         self._entries.write(frame)
 
-    def finish(self, header: Header, versions: bytes) -> None:
+    def finish(self, header: Header, versions: t.Iterable[bytes]) -> None:
         """Completes the file with the header, the checksum of the entries, and the checkpoint's key versions."""
         self._entries.close()
         fields = {**header._asdict(), "base": header.base._asdict(), "sha256": self._checksum.hexdigest()}
         if header.checkpoint:
             fields["checkpoint"] = header.checkpoint._asdict()
-            self._zip.writestr(zipfile.ZipInfo(_VERSIONS), versions)
+            with self._zip.open(zipfile.ZipInfo(_VERSIONS), "w", force_zip64=True) as member:
+                member.writelines(versions)
         self._zip.writestr(zipfile.ZipInfo(_HEADER), _FORMAT.encode(fields))
         self._zip.close()
 
@@ -67,13 +70,16 @@ class Increment:
 
     def __init__(self, file: t.IO[bytes], shown_name: str) -> None:
         with _as_damage():
-            self._zip = zipfile.ZipFile(file)
-            content = self._zip.read(_HEADER)
+            self._zip = open_zip(file)
+            with self._zip.open(_HEADER) as header:
+                content = read_stream(header, f"the header of {shown_name}")
         self.header, self._checksum = _FORMAT.decode(shown_name, content, _parse_header)
 
     def verify(self) -> None:
         """Raises DamagedIncrement unless the entries and the key versions match their checksums."""
-        self.versions()
+        for _piece in self.versions():
+            # zipfile compares the checksum at the end.
+            pass
         checksum = hashlib.sha256()
         with _as_damage():
             for chunk in self._chunks():
@@ -87,14 +93,15 @@ class Increment:
             for _position, record in read_frames(self._chunks()):
                 yield decode("Entry", record)
 
-    def versions(self) -> bytes:
-        """Returns the packed key versions up to the checkpoint, if there is one. Raises DamagedIncrement."""
-        with _as_damage():
-            return self._zip.read(_VERSIONS) if self.header.checkpoint else b""
+    def versions(self) -> t.Iterator[bytes]:
+        """Yields the packed key versions up to the checkpoint, if there is one. Raises DamagedIncrement."""
+        if self.header.checkpoint:
+            with _as_damage(), self._zip.open(_VERSIONS) as member:
+                yield from iter(lambda: member.read(_VERSIONS_PER_PIECE * VERSION.size), b"")
 
     def _chunks(self) -> t.Iterator[bytes]:
         with self._zip.open(_ENTRIES) as entries:
-            yield from iter(lambda: entries.read(_CHUNK_BYTES), b"")
+            yield from read_chunks(entries, _ENTRIES)
 
 
 def parse_base(fields: t.Mapping[str, t.Any]) -> Base:

@@ -74,9 +74,9 @@ class NewIncrement(contextlib.ExitStack):
         self._writer.add(entry)
         self.last_entry = entry
 
-    def store(self, header: Header, versions: bytes | t.Iterable[bytes] = ()) -> None:
+    def store(self, header: Header, versions: t.Iterable[bytes] = ()) -> None:
         """Completes the temporary file with this header and its key versions, and gives it its final name."""
-        self._writer.finish(header, versions if isinstance(versions, bytes) else b"".join(versions))
+        self._writer.finish(header, versions)
         self._file.flush()
         rename(self._path, self._store.path(header.name.text))
 

@@ -14,8 +14,8 @@ from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
 from ..._formats.bbolt.database_content import DatabaseContent, read_content
 from ..._formats.bounded import open_file
 
-# A running member commits to its database at most ten times per second, and only after a change.
-_ATTEMPTS = 5
+# A running member commits to its database up to ten times per second, and also for each revoked lease.
+_ATTEMPTS = 200
 
 
 def read_database(data_dir: str) -> DatabaseContent | None:

@@ -14,8 +14,8 @@ def test_a_replay_that_creates_and_deletes_512_000_keys():
     tenth, whole = measure("replay", 51_200), measure("replay", 512_000)
 
     assert whole["result"] == {"is_verified": True, "key_count": 0}
-    assert whole["mebibytes"] < 100
-    assert tenth["result"] == whole["result"]
+    # At this rate, ten times as many keys still fit.
+    assert whole["mebibytes"] + 10 * (whole["mebibytes"] - tenth["mebibytes"]) < 100
 
 
 def test_the_deletions_are_listed_beside_500_000_leases():

@@ -202,7 +202,7 @@ def recorded(path):
     with path.open("rb") as file:
         increment = Increment(file, path.name)
         header = increment.header
-        versions = Changes(header.since, header.checkpoint, [increment.versions()]).unpacked()
+        versions = Changes(header.since, header.checkpoint, increment.versions()).unpacked()
         return header.checkpoint, [version.revision for version in versions]
 
 

@@ -225,6 +225,16 @@ def test_constantly_changing_database_is_reported(disk, monkeypatch):
     assert "during every read attempt" in found.damaged[0]
 
 
+def test_frequent_commits_are_no_damage(disk, monkeypatch):
+    newest = database_file.newest_meta
+    commits = iter([{"transaction": 99}] * 50)
+    monkeypatch.setattr(database_file, "newest_meta", lambda read_at: newest(read_at)._replace(**next(commits, {})))
+    with (disk.snap / "db").open("rb") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        found = disk.read()
+    assert (found.revision, found.damaged) == (199, ())
+
+
 def test_unreadable_database_is_reported(disk):
     (disk.snap / "db").unlink()
     (disk.snap / "db").mkdir()

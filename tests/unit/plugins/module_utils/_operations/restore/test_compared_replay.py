@@ -74,7 +74,7 @@ def write_bundle(folder, ends, unrecorded, **original):
             writer = IncrementWriter(file)
             for index in range(previous + 1, last + 1):
                 writer.add(entry(index))
-            writer.finish(header, b"".join(changes.versions))
+            writer.finish(header, changes.versions)
             bundle.append(output, header.name.text, file, len(file.getvalue()))
             since = changes.checkpoint.revision
     return Archived(str(folder / "bundle"), LAST, "")
