@@ -222,10 +222,10 @@ PLANNER = (
 )
 
 APPLY_LOOP = (
-    in_executor(
+    in_lock(
         "the cluster is not observed again after the lock is acquired",
-        "        return False\n\n    def renew_lock",
-        "        return True\n\n    def renew_lock",
+        "        return False\n\n    def acquire",
+        "        return True\n\n    def acquire",
     ),
     in_apply("the lock is never acquired", "            if executor.ensure_lock(cluster):", "            if True:"),
     in_apply(

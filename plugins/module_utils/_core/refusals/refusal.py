@@ -205,7 +205,7 @@ CODES: t.Mapping[str, CodeRule] = {
     MASKED_RESULT: CodeRule(acceptable=False),
     NOT_A_VOTER: CodeRule(acceptable=False),
     MEMBER_UNHEALTHY: CodeRule(acceptable=False, retry_policy=ELECTION),
-    WOULD_NOT_START: CodeRule(acceptable=False, retry_policy=WAIT),
+    WOULD_NOT_START: CodeRule(acceptable=False),
     WOULD_STOP_WRITES: CodeRule(acceptable=True),
     SPACE_NOT_FREED: CodeRule(acceptable=False),
     QUOTA_UNKNOWN: CodeRule(acceptable=True),

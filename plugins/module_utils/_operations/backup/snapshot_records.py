@@ -17,6 +17,7 @@ from ..._core.records.snapshots import ReplayOrigin
 from ..._core.refusals.refusal import RECORD_UNREADABLE, Refusal
 from ..._core.state.model import Member, hex_id
 from ..._formats.bbolt.database import InvalidDatabase, newest_meta
+from ..._formats.bounded import open_file
 from ..cluster.exceptions import Refused
 from ..host.atomic import remove
 from ..host.digest import file_digest
@@ -227,7 +228,7 @@ def list_abandoned(path: str) -> list[str]:
 
 def _is_abandoned(path: str) -> bool:
     """Returns whether a partial file begins like a database, and no task has locked it."""
-    with contextlib.suppress(OSError, InvalidDatabase), open(path, "rb") as file:
+    with contextlib.suppress(OSError, Refused, InvalidDatabase), open_file(path) as file:
         fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
         return newest_meta(lambda position, size: os.pread(file.fileno(), size, position)) is not None
     return False

@@ -88,6 +88,7 @@ PRODUCED = {
 }
 # Codes that depend on timing, arguments, host data, users or etcd's response, or that come from other planners.
 FROM_ELSEWHERE = {
+    "limit_exceeded",
     "invalid_variable",
     "inventory_differs",
     "binary_unavailable",
