@@ -119,9 +119,8 @@ def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool =
 
 def unhealthy_remedy(cluster: Cluster, member: Member) -> Text:
     """Returns the next step for a member that has not become healthy."""
-    remedy = (
-        snapshot_remedy(cluster, [member]) or endpoints_remedy(cluster, [member]) or alarm_remedy(cluster, [member])
-    )
+    members = [member]
+    remedy = snapshot_remedy(cluster, members) or endpoints_remedy(cluster, members) or alarm_remedy(cluster, members)
     if remedy:
         return remedy
     check = "Check its log and the network between the peer URLs."

@@ -8,8 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import STARTED, STOPPABLE, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.rolling import gate
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import FINAL, WAIT
 
 from tests.support.next_steps import module_step
@@ -120,10 +119,10 @@ def test_single_alarmed_voter_is_advised_to_disarm(kind):
     assert found.retry_policy == FINAL
 
 
-@pytest.mark.parametrize("goal", [Goal(STOPPABLE, Identity("m1")), Goal(STARTED, Identity("m2"))])
-def test_a_gate_advises_to_disarm_an_alarm_instead_of_starting_a_running_member(goal):
-    found = refusal(cluster(healthy("m1"), alarmed("m2", "NOSPACE"), alarmed("m3", "NOSPACE")), goal)
-    assert "etcd_alarm" in module_step(found)
+def test_a_gate_advises_to_disarm_an_alarm_instead_of_starting_a_running_member():
+    full = cluster(healthy("m1"), alarmed("m2", "NOSPACE"), alarmed("m3", "NOSPACE"))
+    for found in (gate.may_stop(full, full.member(id_of("m1"))), gate.all_healthy(full, full.members)):
+        assert "etcd_alarm" in module_step(found)
 
 
 def test_a_voter_that_lags_counts_as_down_and_is_waited_for():
