@@ -7,7 +7,6 @@ from __future__ import annotations
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
-from ansible.utils.display import Display
 
 from ..plugin_utils import _preload  # noqa: F401  # pylint: disable=unused-import
 
@@ -33,7 +32,7 @@ from ..module_utils._core.role.run.operations import OPERATIONS
 from ..module_utils._core.role.run.requirements import ansible_core_warnings
 from ..module_utils._core.role.run.state import EXCLUDED_HOST, OPTIONS, PREFIX, outside_limit
 from ..module_utils._operations.cluster.exceptions import Refused
-from ..plugin_utils._action import ROLE, Action, Result
+from ..plugin_utils._action import ROLE, Action, Result, show_warnings
 from ..plugin_utils._compat import ANSIBLE_VERSION, as_data, extra_variables, is_extra_variable
 from ..plugin_utils._controller_files import describe_controller
 from ..plugin_utils._given_certificates import check_given_options
@@ -65,7 +64,7 @@ class ActionModule(Action):
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         """Returns the role's options for this host, a refusal, or in the role a `connection_error` for the host."""
         # Ansible prints the same warning only once in a run.
-        _warn(ansible_core_warnings(ANSIBLE_VERSION))
+        show_warnings(ansible_core_warnings(ANSIBLE_VERSION))
         _valid, self._arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         self._entry_point = entry_points.selected_operation(self._arguments["entry_point"], task_vars)
         self._operation = OPERATIONS[self._entry_point]
@@ -125,7 +124,7 @@ class ActionModule(Action):
         scope = entry_points.scope_of(self._entry_point, parsed.values)
         discovery = self._host.instances(query, self._operation, is_required=scope.needs_all_hosts)
         discovery, warnings = reclaim_unit(discovery, parsed.variables, self._entry_point)
-        _warn(warnings)
+        show_warnings(warnings)
         return _raise_if_refusal(interpret(discovery, parsed.variables, explicit, self._entry_point))
 
     def _describe_addressing(self, parsed: parser.Parsed, discovered: Discovered, needs_address: bool) -> Addressing:
@@ -186,14 +185,14 @@ class ActionModule(Action):
             return self._variables.derive(name, inputs.parsed, options)
 
         self._refuse_misspellings(options, inputs.secrets)
-        _warn(misspellings.unknown_variables(map(str, self._task_vars)))
+        show_warnings(misspellings.unknown_variables(map(str, self._task_vars)))
         verified = _raise_if_refusal(verify_options(inputs, lambda: derive(_UNIT)))
-        _warn(verified.warnings)
+        show_warnings(verified.warnings)
         if inputs.discovered.scope.needs_all_hosts:
             check_given_options(options, self._loader, self._templar, self._task_vars)
         options["survey"] = self._survey_directories(inputs)
         if self._operation.only_backs_up:
-            _warn(backup_warnings(options))
+            show_warnings(backup_warnings(options))
 
         evaluated = {}
         if verified.can_render:
@@ -231,8 +230,3 @@ def _raise_if_refusal(result: T | Refusal) -> T:
     if isinstance(result, Refusal):
         raise Refused(result)
     return result
-
-
-def _warn(warnings: t.Iterable[str]) -> None:
-    for warning in warnings:
-        Display().warning(warning)

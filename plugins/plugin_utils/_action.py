@@ -136,6 +136,11 @@ class Action(ActionBase):  # type: ignore[misc]
         return has_default_callback and IN_PLAYBOOK in task_vars and not keeps_result and not Display().verbosity
 
 
+def show_warnings(warnings: t.Iterable[str]) -> None:
+    for warning in warnings:
+        Display().warning(warning)
+
+
 def show(text: str) -> Result:
     """Prints a text for the user, and returns it as the field `text` of a result."""
     if text:

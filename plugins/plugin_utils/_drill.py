@@ -42,7 +42,7 @@ from ..module_utils._operations.restore.drill import (
     save_output,
 )
 from . import _plaintext
-from ._action import Action, Result, show
+from ._action import Action, Result, show, show_warnings
 from ._progress import progress
 from ._role_variables import RoleVariables
 
@@ -104,17 +104,17 @@ def _drill(action: Action, options: Result, task_vars: Result, work: str, check_
         try:
             selected = bucket.select(options["until"])
         finally:
-            _warn(bucket.warnings)
+            show_warnings(bucket.warnings)
     needed = needed_release(selected)
     show(f"The drill needs etcd {needed.release}.")
     program = options["replay_with"]
     if program == drill.DOWNLOAD:
         program = _download(action, task_vars, needed, work)
     binary, warnings = find_binary(program, selected, needed)
-    _warn(warnings)
+    show_warnings(warnings)
     with progress(lambda: "Replaying the increments"):
         drilled = replay_selected(selected, options["until"], binary, needed.release, options["accept"])
-    _warn(drilled.warnings)
+    show_warnings(drilled.warnings)
     show(_report(selected, drilled, options["until"]))
     result = {**_WITHOUT_CLUSTER, "drill": drilled.data, "rehearsed": True, "snapshot": None, "changed": False}
     too_old = drill.check_age(drilled.data, options["max_age"])
@@ -152,8 +152,3 @@ def _report(selected: Selected, drilled: Drilled, until: str) -> str:
     if data["increments"]:
         sentences.append(verification_text(selected.raft_index, data["last_index"], data["verified_index"]))
     return "\n".join(["", *(line for sentence in (*sentences, drill.summary(data)) for line in wrap(sentence))])
-
-
-def _warn(warnings: t.Iterable[str]) -> None:
-    for warning in warnings:
-        Display().warning(warning)

@@ -122,8 +122,8 @@ class Step:
         error = EtcdError(failure.code, failure.message, next_step=failure.next_step)
         raise End({"failed": True, **failure_result(error)})
 
-    def warn(self, message: str) -> None:
-        self._collected["warnings"].append(message)
+    def warn(self, *messages: str) -> None:
+        self._collected["warnings"] += messages
 
     show = staticmethod(show)
 

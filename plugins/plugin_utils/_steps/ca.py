@@ -82,8 +82,7 @@ def _check_directory(step: Step) -> None:
     if isinstance(verdict, Refusal):
         step.require([verdict])
     else:
-        for warning in verdict:
-            step.warn(warning)
+        step.warn(*verdict)
 
 
 class _KeyAccess(t.TypedDict):

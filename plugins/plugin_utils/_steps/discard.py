@@ -50,8 +50,7 @@ def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: s
         step.changed = False
         step.show(disposal.plan_text(result))
         step.require([refusal])
-    for warning in disposal.warnings(step.run, result):
-        step.warn(warning)
+    step.warn(*disposal.warnings(step.run, result))
     return result
 
 

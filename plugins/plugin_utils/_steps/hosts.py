@@ -168,8 +168,7 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     if run.desired["manages_certificates"]:
         step.calls(*job_checks(run))
     step.require(cluster_checks.preflight(run))
-    for warning in settings_warnings(run):
-        step.warn(warning)
+    step.warn(*settings_warnings(run))
     if run.operation.deploys and signing.keyless_state(run) and run.host == first_host(run):
         step.warn(signing.signing_note(run))
     checked["dropped_hardening"] = dropped_hardening(run)
@@ -206,8 +205,7 @@ def _plan_certificates(step: Step) -> Result:
         "pause": run.options["pause_rotation"],
     }
     plan = former_hosts.plan_certificates(run, request)
-    for warning in plan.pop("warnings"):
-        step.warn(warning)
+    step.warn(*plan.pop("warnings"))
     return plan
 
 

@@ -43,8 +43,7 @@ def require(step: Step, problems: t.Iterable[identity.Problem]) -> None:
     """Fails with the first problem of the cluster's identity that stops this operation, or else warns of each."""
     verdict = identity.verify(step.run, problems)
     if not isinstance(verdict, Refusal):
-        for warning in verdict:
-            step.warn(warning)
+        step.warn(*verdict)
         return
     step.discard_changes()
     if verdict.code in PUBLIC_CODES:

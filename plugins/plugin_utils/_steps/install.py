@@ -133,8 +133,7 @@ def host(step: Step, with_directories: bool = True) -> Result:
     if source == "package":
         step.require(check_packaged_binary(installed))
     step.require(host_preflight(installed))
-    for warning in settings_warnings(installed):
-        step.warn(warning)
+    step.warn(*settings_warnings(installed))
     return observed
 
 

@@ -153,8 +153,7 @@ def _check_garbage_collector(step: Step, owned: list[OwnedData], collectors: lis
     if isinstance(verdict, Refusal):
         step.show(plan_text)
         step.refuse(verdict)
-    for warning in verdict:
-        step.warn(warning)
+    step.warn(*verdict)
 
 
 class _Selection(t.TypedDict, total=False):

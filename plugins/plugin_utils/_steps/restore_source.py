@@ -84,8 +84,7 @@ def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
         return None
     if not holders:
         step.refuse(restore_source.no_snapshot_refusal(run, *list_all_backups(step, run, counts_keys=True)))
-    for warning in restore_source.choice_warnings(path, holders):
-        step.warn(warning)
+    step.warn(*restore_source.choice_warnings(path, holders))
     return holders[0]
 
 
@@ -174,8 +173,7 @@ def _search_around(step: Step, path: str, snapshot: Snapshot) -> SelectionData:
     selected = None
     if until or not stops:
         selected = bucket.continue_backup(path, snapshot, until, stops)
-        for warning in bucket.warnings:
-            step.warn(warning)
+        step.warn(*bucket.warnings)
     return _selection(selected, bucket.survey.states_around(named_state(path, snapshot)), None)
 
 
@@ -194,8 +192,7 @@ def _search_directory(step: Step, location: Location) -> Selected:
             refusal = restore_source.with_other_backups(run, refused.refusal)
             raise End({"failed": True, **refusal_result(refusal), **listing}) from None
         finally:
-            for warning in bucket.warnings:
-                step.warn(warning)
+            step.warn(*bucket.warnings)
 
 
 def _fetch_with_record(step: Step, on_host: HostFile, original: FoundFile) -> str:
