@@ -49,10 +49,11 @@ def labeled_lines(sections: t.Mapping[str, t.Sequence[str]]) -> list[str]:
     return lines
 
 
-def table(rows: t.Iterable[t.Sequence[str]]) -> list[str]:
-    """Returns the rows as indented lines with aligned columns."""
+def table(rows: t.Iterable[t.Sequence[str]], indent: str = "    ", right_aligned: t.Container[str] = ()) -> list[str]:
+    """Returns the rows as lines with aligned columns. `right_aligned` names columns by their cell in the first row."""
     padded_columns = []
     for column in zip(*rows):
         width = max(map(len, column))
-        padded_columns.append([cell.ljust(width) for cell in column])
-    return [f"    {'  '.join(cells)}".rstrip() for cells in zip(*padded_columns)]
+        pad = str.rjust if column[0] in right_aligned else str.ljust
+        padded_columns.append([pad(cell, width) for cell in column])
+    return [f"{indent}{'  '.join(cells)}".rstrip() for cells in zip(*padded_columns)]

@@ -11,9 +11,9 @@ import typing as t
 from ..backup.survivors import Assessment, Loss, SurvivingData, assess_survivors, describe_database_loss
 from ..refusals.refusal import Refusal
 from ..state.data_directory import Replay
+from .lines import table
 
 _COLUMNS = 80
-_GAP = "  "
 _HEAD = ("HOST", "ETCD", "ROLE", "TERM", "LAST ENTRY", "COMMITTED", "REVISION")
 _UNKNOWN = "-"
 
@@ -39,12 +39,7 @@ def _host_table(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str]) 
     rows = [_HEAD, *map(_host_row, hosts)]
     unknown_cells = [_UNKNOWN for _heading in _HEAD[2:]]
     rows += [(name, "unreachable", *unknown_cells) for name in unreachable]
-    widths = [max(map(len, column)) for column in zip(*rows)]
-    lines = []
-    for row in rows:
-        cells = [cell.ljust(width) for cell, width in zip(row, widths)]
-        lines.append(_GAP.join(cells).rstrip())
-    return lines
+    return table(rows, indent="")
 
 
 def _describe_damage(hosts: t.Sequence[SurvivingData]) -> t.Iterator[str]:

@@ -15,7 +15,7 @@ from ..refusals import refusal as codes
 from ..refusals.advice import wording
 from ..state.finding import FAILURE, OTHER, Finding
 from ..state.sizes import size_text
-from .lines import labeled_lines, wrap
+from .lines import labeled_lines, table, wrap
 
 COLUMNS = 80
 HEAD = ("MEMBER", "ROLE", "VERSION", "STORAGE", "DB SIZE", "IN USE", "QUOTA", "LAG", "STATE")
@@ -25,7 +25,6 @@ RIGHT_ALIGNED = frozenset(("DB SIZE", "IN USE", "QUOTA", "LAG"))
 # Omitted when empty: older etcd versions and unresponsive members do not report these.
 OPTIONAL_COLUMNS = frozenset(("STORAGE", "QUOTA"))
 UNKNOWN = "-"
-GAP = "  "
 # These findings say that the run's variables do not describe the cluster, and nothing about its health.
 _ABOUT_VARIABLES = frozenset(
     (codes.VARIABLES_NOT_LOADED, codes.CLUSTER_NAME_MISMATCH, codes.DATA_DIR_CHANGED, codes.WAL_DIR_CHANGED)
@@ -212,17 +211,5 @@ def _size_cell(number: int | None) -> str:
 
 def _table_lines(rows: list[Row]) -> list[str]:
     """Returns aligned lines for rows that start with the headings. An optional column without values is omitted."""
-    columns = []
-    for column in zip(*rows):
-        heading, *values = column
-        if heading not in OPTIONAL_COLUMNS or set(values) != {UNKNOWN}:
-            columns.append(_pad_column(column))
-    return [GAP.join(cells).rstrip() for cells in zip(*columns)]
-
-
-def _pad_column(cells: t.Sequence[str]) -> list[str]:
-    """Pads the cells to the same width. The first cell is the heading, which determines the alignment."""
-    width = max(map(len, cells))
-    if cells[0] in RIGHT_ALIGNED:
-        return [cell.rjust(width) for cell in cells]
-    return [cell.ljust(width) for cell in cells]
+    columns = [column for column in zip(*rows) if column[0] not in OPTIONAL_COLUMNS or set(column[1:]) != {UNKNOWN}]
+    return table(zip(*columns), indent="", right_aligned=RIGHT_ALIGNED)
