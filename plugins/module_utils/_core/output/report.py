@@ -9,7 +9,7 @@ import typing as t
 
 from ..member.join import EXISTING, environment, initial_cluster, initial_cluster_names
 from ..refusals.refusal import Refusal, as_sentence
-from ..state.model import Cluster, EndpointHealth, Member, Status, hex_id
+from ..state.model import Cluster, EndpointHealth, Member, hex_id
 from ..state.quorum import Progress, Quorum, alarms_of, lag_of, progress_of, quorum_of, unhealthy_reason
 from ..state.steps import Step
 
@@ -71,25 +71,27 @@ def member_status_data(cluster: Cluster, member: Member) -> MemberProgress:
         **member_data(cluster, member),
         "reachable": status is not None,
         "error": None,
-        "version": None,
-        "storage_version": None,
-        "leader": None,
-        "raft_term": None,
-        "raft_index": None,
-        "raft_applied_index": None,
-        "raft_lag": None,
+        "version": status.version if status else None,
+        "storage_version": status.storage_version if status and status.storage_version else None,
+        "leader": _hex_id_or_none(status.leader_id) if status else None,
+        "raft_term": status.raft_term if status else None,
+        "raft_index": status.raft_index if status else None,
+        "raft_applied_index": status.raft_applied_index if status else None,
+        "raft_lag": lag_of(cluster, status) if status else None,
         "progress": None,
         "receiving_snapshot": cluster.is_receiving_snapshot(member.member_id),
-        "revision": None,
-        "db_size": None,
-        "db_size_in_use": None,
+        "revision": status.revision if status else None,
+        "db_size": status.db_size if status else None,
+        "db_size_in_use": status.db_size_in_use if status else None,
         "db_size_quota": None,
         "db_quota_used": None,
         "feature_gates": None,
         "alarms": [alarm.kind for alarm in alarms_of(cluster) if alarm.member_id == member.member_id],
     }
-    if status:
-        data = _with_status(data, cluster, status)
+    # The quota stays None if it is unknown or disabled.
+    if status and status.db_size_quota > 0:
+        data["db_size_quota"] = status.db_size_quota
+        data["db_quota_used"] = 100 * status.db_size // status.db_size_quota
     error = cluster.status_error_of(member.member_id)
     if error:
         data["error"] = {"code": error.code, "message": error.message}
@@ -98,27 +100,6 @@ def member_status_data(cluster: Cluster, member: Member) -> MemberProgress:
     feature_gates = cluster.feature_gates_of(member.member_id)
     if feature_gates is not None:
         data["feature_gates"] = list(feature_gates)
-    return data
-
-
-def _with_status(member: MemberProgress, cluster: Cluster, status: Status) -> MemberProgress:
-    """Returns a member's result with the fields from its status. The quota stays None if it is unknown or disabled."""
-    data: MemberProgress = {
-        **member,
-        "version": status.version,
-        "storage_version": status.storage_version or None,
-        "leader": _hex_id_or_none(status.leader_id),
-        "raft_term": status.raft_term,
-        "raft_index": status.raft_index,
-        "raft_applied_index": status.raft_applied_index,
-        "raft_lag": lag_of(cluster, status),
-        "revision": status.revision,
-        "db_size": status.db_size,
-        "db_size_in_use": status.db_size_in_use,
-    }
-    if status.db_size_quota > 0:
-        data["db_size_quota"] = status.db_size_quota
-        data["db_quota_used"] = 100 * status.db_size // status.db_size_quota
     return data
 
 
