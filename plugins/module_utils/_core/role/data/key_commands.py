@@ -49,6 +49,10 @@ def omitted_lines(run: Run) -> list[str]:
     return wrap(f"Add these arguments of this run, which are not shown because they may hold secrets: {omitted}.")
 
 
+def command_paragraph(run: Run, title: str, command: str, notes: t.Sequence[str] = ()) -> str:
+    return "\n".join(["", title, f"    {command}", *notes, *omitted_lines(run), ""])
+
+
 def accepted_codes(patterns: t.Sequence[str], accepted: t.Iterable[str] = ()) -> str:
     """Returns etcd_cluster_accept for a command that restores a state which this run has not read."""
     # The keys of some patterns may not exist in that state.
@@ -64,8 +68,7 @@ def with_identity_text(run: Run) -> str:
     if run.check_mode:
         arguments.append("--check")
     command = restore_command(run, options["restore_from"], options.get("restore_keys", []), variables, *arguments)
-    title = "To read the saved history instead, with the private key in FILE:"
-    return "\n".join(["", title, f"    {command}", *omitted_lines(run), ""])
+    return command_paragraph(run, "To read the saved history instead, with the private key in FILE:", command)
 
 
 def later_puts_text(run: Run, lost: LostPutsData) -> str:
@@ -77,8 +80,7 @@ def later_puts_text(run: Run, lost: LostPutsData) -> str:
     if lost["left"]["count"]:
         note += f" The command lacks the last put to {describe_key_count(lost['left'])}. Restore such keys first."
     notes = wrap(f"{note} Without a target, --check lists each deletion with its command.")
-    title = "To restore the keys as they were just before their deletion:"
-    return "\n".join(["", title, f"    {command}", *notes, *omitted_lines(run), ""])
+    return command_paragraph(run, "To restore the keys as they were just before their deletion:", command, notes)
 
 
 def without_conflicts_text(run: Run, conflicts: t.Sequence[ConflictData], outcomes: Outcomes) -> str:
@@ -93,4 +95,4 @@ def without_conflicts_text(run: Run, conflicts: t.Sequence[ConflictData], outcom
         "accept": ",".join(options["accept"]),
     }
     command = restore_command(run, options["restore_from"], [*options["restore_keys"], *exceptions], variables)
-    return "\n".join(["", "To restore the keys that cause no conflict:", f"    {command}", *omitted_lines(run), ""])
+    return command_paragraph(run, "To restore the keys that cause no conflict:", command)

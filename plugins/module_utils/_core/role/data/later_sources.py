@@ -17,7 +17,7 @@ from ...refusals import refusal as codes
 from ...refusals.advice import in_order
 from ...refusals.refusal import Refusal
 from ..run.state import Run
-from .key_commands import accepted_codes, omitted_lines, restore_command
+from .key_commands import accepted_codes, command_paragraph, restore_command
 from .later_states import backup_state, known_states, stored_states
 
 
@@ -88,7 +88,7 @@ def command_text(run: Run, sources: t.Sequence[Source], lost: t.Mapping[bytes, i
         command = restore_command(run, "", [], {})
     left = lost.keys() - kept
     notes = wrap(f"That state lacks the last put to {_describe(left)}. Restore such keys first.") if left else []
-    return "\n".join(["", title, f"    {command}", *notes, *omitted_lines(run), ""])
+    return command_paragraph(run, title, command, notes)
 
 
 def _describe(keys: t.Collection[bytes]) -> str:
