@@ -12,6 +12,12 @@ minor_changes:
   - show - the module is public.
   - The playbooks are faster, because the role starts no ``AnsibleModule`` for its own work on the hosts, and the controller caches the collection's bytecode in ``~/.ansible``.
   - Each call of the role that may change a host is logged in its journal under the identifier ``ansible-quorum.etcd``, without arguments.
+  - check - print the findings as ``status`` does, with one finding for a problem that the jobs of several hosts share.
+  - restore - say in the plan and the summary when the data ends.
+  - restore_keys - the commands for an encrypted history need no identity while the cluster still has the revision.
+  - etcd_backup - a drill names the etcd release that it needs, and ``replay_with=download`` fetches it.
+  - The refusal of another tool's backup directory names an intact snapshot in it.
+  - Molecule driver - plain ``etcdctl`` works on every host, also with TLS and authentication. Add the variables ``etcd_data_dir``, ``etcd_ca_file``, ``etcd_cert_file`` and ``etcd_key_file``, and the state ``unreachable``.
 removed_features:
   - The modules ``evaluate``, ``role_check`` and ``etcd_certificate_plan``, the filters ``log_complaints`` and ``option_problems``, and the test ``same_release``.
   - The role's internal modules, filters and lookups, except ``role_options``, ``role_step`` and ``role_value``. They include ``etcd_host_info``, ``etcd_served_certificate``, ``etcd_ca_info``, ``member_certificates`` and ``pem``.
@@ -19,6 +25,18 @@ removed_features:
 security_fixes:
   - The error for an invalid off-site command does not show its arguments.
 bugfixes:
+  - restore - refuse the target ``end`` if no WAL can be read, instead of taking the backup for the latest state.
+  - Refuse with ``would_not_start`` to stop a member whose database ends before its Raft snapshot (etcd issue 21636).
+  - Refuse an oversized file, a FIFO or a deeply nested directory with ``limit_exceeded``, instead of exhausting the memory, hanging or crashing.
+  - Discovery refuses an oversized configuration file instead of using its first part.
+  - restore, restore_keys - the memory of a replay and of a key restore does not grow with each key.
+  - restore_keys - list the deletions of a cluster with 500,000 leases, and match many patterns as fast as one.
+  - Frequent lease revocations neither cost a replay its checkpoints, nor make a database look damaged.
+  - status, check - report a member's failed disk instead of ending with ``Task failed``.
+  - Next steps omit a start or replay of destroyed data, and membership changes that ``etcd_member`` would refuse.
+  - etcd_alarm, etcd_defrag, etcd_downgrade - fail if the membership lock keeps expiring, instead of retrying without end.
+  - Fail if the etcd packages cannot be held.
+  - Refuse a number as a name or a CA passphrase, because YAML may have changed it.
   - The role's results are no longer corrupted by a password that occurs in them, so it also accepts one that occurs in a member's name or URL.
   - etcd_backup - refuse with ``masked_result`` instead of storing a name or record in which Ansible has masked a password.
   - Backups that are uploaded to one directory in the same second do not overwrite each other.
