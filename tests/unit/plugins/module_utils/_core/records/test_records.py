@@ -158,6 +158,8 @@ BUILT = {
     snapshots.RestoreRecord,
     snapshots.SavedReplay,
     snapshots.SelectionData,
+    snapshots.UsableSnapshot,
+    snapshots._InDirectory,
 }
 
 
