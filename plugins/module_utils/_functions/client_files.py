@@ -88,18 +88,7 @@ def request_reload(
     dest: str, reload_command: t.Sequence[str] = (), manifest: str = "", check_mode: bool = False
 ) -> Outcome:
     """Marks an installed client, so that the next delivery of its files reloads it. Raises EtcdError."""
-    client = Client(
-        dest,
-        owner="root",
-        contents={},
-        secrets={},
-        live_files=(),
-        reload_command=reload_command,
-        health_command=(),
-        manifest=manifest,
-        flags={},
-        force_reload=False,
-    )
+    client = Client(dest, reload_command=reload_command, manifest=manifest)
     with _as_preflight_failure():
         return {"changed": _is_installed(dest) and Delivery(client, run_in_task).request_reload(check_mode)}
 

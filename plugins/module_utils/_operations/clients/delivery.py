@@ -9,7 +9,7 @@ import os
 import stat
 import time
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ..._client.errors import PREFLIGHT_FAILED, RESTART_FAILED, EtcdError
 from ..._core.config.client_config import manifest_problem, with_flags
@@ -41,15 +41,15 @@ class Client:
     """
 
     directory: str
-    owner: str
-    contents: t.Mapping[str, str]
-    secrets: t.Mapping[str, str]
-    live_files: t.Sequence[str]
-    reload_command: t.Sequence[str]
-    health_command: t.Sequence[str]
-    manifest: str
-    flags: t.Mapping[str, str]
-    force_reload: bool
+    owner: str = "root"
+    contents: t.Mapping[str, str] = field(default_factory=dict)
+    secrets: t.Mapping[str, str] = field(default_factory=dict)
+    live_files: t.Sequence[str] = ()
+    reload_command: t.Sequence[str] = ()
+    health_command: t.Sequence[str] = ()
+    manifest: str = ""
+    flags: t.Mapping[str, str] = field(default_factory=dict)
+    force_reload: bool = False
 
 
 class Delivery:
