@@ -15,14 +15,14 @@ from .._core.backup.leases import RESTORE_SECONDS
 from .._core.backup.origin import Origin, replaced_by_snapshot
 from .._core.backup.restore_checks import check_revision_bump, check_snapshot_version, check_unique_addresses
 from .._core.backup.snapshots import Snapshot
-from .._core.records.snapshots import Restored, StoredMemberData
+from .._core.records.snapshots import LoggedMember, Restored
 from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
 from .._core.state.model import hex_id
 from .._core.state.versions import EXAMPLE_VERSION, minor_of
 from .._formats.bbolt.database_content import DatabaseContent, read_content
 from .._formats.bbolt.leases import Lease, read_leases
-from .._formats.raft.bootstrap_files import BUMP, InitialMember, NewCluster, restored_cluster
+from .._formats.raft.bootstrap_files import BUMP, InitialMember, restored_cluster
 from .._operations.archive.known_states import require_latest
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings
@@ -58,11 +58,6 @@ class RestoredMember(Outcome, Restored):
     rehearsed: bool
     # The number of keys whose leases are revoked.
     revoked_keys: int
-
-
-class _MemberData(StoredMemberData):
-    name: str
-    peer_urls: list[str]
 
 
 class _Goal(t.NamedTuple):
@@ -276,7 +271,7 @@ def _result(plan: _Plan, restored: RestoreResult) -> RestoredMember:
         "rehearsed": restored.rehearsed,
         "cluster_id": hex_id(cluster.cluster_id),
         "member": _member_data(cluster.member(member.name)),
-        "members": _members_data(cluster),
+        "members": [_member_data(peer) for peer in sorted(cluster.members, key=lambda peer: peer.name)],
         "revision": member.revision,
         "snapshot_revision": member.snapshot.revision,
         "authentication": member.snapshot.authentication,
@@ -288,9 +283,5 @@ def _result(plan: _Plan, restored: RestoreResult) -> RestoredMember:
     }
 
 
-def _members_data(cluster: NewCluster) -> list[StoredMemberData]:
-    return [_member_data(member) for member in sorted(cluster.members, key=lambda member: member.name)]
-
-
-def _member_data(member: InitialMember) -> _MemberData:
+def _member_data(member: InitialMember) -> LoggedMember:
     return {"id": hex_id(member.member_id), "name": member.name, "peer_urls": list(member.peer_urls)}
