@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import asdict
 
 from .._core.records.snapshots import DataDirInfo, DirectoryData
-from .._core.state.model import Member, hex_id
+from .._core.state.model import Member, hex_id, hex_id_or_none
 from .._operations.data.replay import read_with_replay
 from .results import Outcome, Result
 
@@ -26,9 +26,9 @@ def describe_data_dir(*, data_dir: str, wal_dir: str = "", count_keys: bool = Fa
         alarms = [{"member_id": hex_id(member_id), "alarm": alarm} for member_id, alarm in directory.alarms]
     fields = {
         **asdict(directory),
-        "cluster_id": _hex_id_or_none(directory.cluster_id),
-        "member_id": _hex_id_or_none(directory.member_id),
-        "vote": _hex_id_or_none(directory.vote),
+        "cluster_id": hex_id_or_none(directory.cluster_id),
+        "member_id": hex_id_or_none(directory.member_id),
+        "vote": hex_id_or_none(directory.vote),
         "known_commit": directory.known_commit,
         "torn": directory.torn or None,
         "members": _members_data(directory.members),
@@ -43,12 +43,6 @@ def describe_data_dir(*, data_dir: str, wal_dir: str = "", count_keys: bool = Fa
         "damaged": list(directory.damaged),
     }
     return {"changed": False, "directory": t.cast(DirectoryData, fields)}
-
-
-def _hex_id_or_none(value: int | None) -> str | None:
-    if value:
-        return hex_id(value)
-    return None
 
 
 def _hex_ids_or_none(values: tuple[int, ...] | None) -> list[str] | None:

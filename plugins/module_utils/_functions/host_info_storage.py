@@ -9,7 +9,7 @@ import os
 import typing as t
 
 from .._core.state.hosts import DATA
-from .._core.state.model import hex_id
+from .._core.state.model import hex_id, hex_id_or_none
 from .._operations.data.data_dir import inspect_data_dir, wal_directory
 from .._operations.data.database_file import read_database
 from .._operations.data.snapshot_gap import find_gap
@@ -31,8 +31,8 @@ def describe_data_dir(path: str, wal_dir: str, is_running: bool) -> DataDirData:
         "path": os.path.normpath(path),
         "wal_dir": wal_directory(path, wal_dir),
         "state": directory.state,
-        "member_id": hex_id(directory.member_id) if directory.member_id else None,
-        "cluster_id": hex_id(directory.cluster_id) if directory.cluster_id else None,
+        "member_id": hex_id_or_none(directory.member_id),
+        "cluster_id": hex_id_or_none(directory.cluster_id),
         "storage_version": database.storage_version if database else None,
         "cluster_version": database.cluster_version if database else None,
         "reason": directory.reason or None,

@@ -23,6 +23,11 @@ def hex_id(number: int) -> str:
     return f"{number:x}"
 
 
+def hex_id_or_none(number: int | None) -> str | None:
+    """Formats an ID like `hex_id`. Returns None if it is unknown or 0."""
+    return hex_id(number) if number else None
+
+
 @dataclass(frozen=True)
 class Member:
     """One record of etcd's member list, as etcd stores it."""

@@ -10,7 +10,7 @@ import os
 import shutil
 import typing as t
 
-from ..._core.state.model import hex_id
+from ..._core.state.model import hex_id, hex_id_or_none
 from ..._core.state.versions import may_have_v2_keys
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_pages import DamagedPage
@@ -33,8 +33,8 @@ def describe_data(data_dir: str, wal_dir: str) -> dict[str, t.Any]:
     database = database_path(data_dir)
     return {
         "directories": [] if directory.is_vacant else _existing_directories(data_dir, wal_dir),
-        "cluster_id": hex_id(directory.cluster_id) if directory.cluster_id else None,
-        "member_id": hex_id(directory.member_id) if directory.member_id else None,
+        "cluster_id": hex_id_or_none(directory.cluster_id),
+        "member_id": hex_id_or_none(directory.member_id),
         "member_ids": [hex_id(member.member_id) for member in members or ()],
         "revision": content.revision if content else None,
         "compacted_revision": content.compacted_revision if content else None,

@@ -22,7 +22,7 @@ from ..._core.backup.restore_checks import data_in_use
 from ..._core.backup.snapshots import Snapshot
 from ..._core.backup.survivors import describe_database_loss, unusable_directory
 from ..._core.state.data_directory import DataDirectory, Replay
-from ..._core.state.model import Member, hex_id
+from ..._core.state.model import Member, hex_id_or_none
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_content import DatabaseContent
 from ..._formats.raft.bootstrap_files import InitialMember, NewCluster
@@ -217,7 +217,7 @@ def _convert_to_snapshot(database: str, source: _Source) -> Snapshot:
     """Appends a checksum to the copied database, verifies it, and describes it as a snapshot of the source cluster."""
     directory = source.found
     local_member = source.local_member
-    cluster_id = hex_id(directory.cluster_id) if directory.cluster_id else None
+    cluster_id = hex_id_or_none(directory.cluster_id)
     member_name = local_member.name if local_member else None
     checksum = append_checksum(database)
     with open(database, "rb") as file:

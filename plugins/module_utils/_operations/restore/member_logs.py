@@ -12,7 +12,7 @@ import typing as t
 from pathlib import Path
 
 from ..._core.records.snapshots import LogData
-from ..._core.state.model import hex_id
+from ..._core.state.model import hex_id, hex_id_or_none
 from ..data.checkpoints import read_checkpoint
 from ..data.data_dir import KEPT_INFIX, has_wal, real_directories, set_aside_directories
 from ..data.database_file import database_path
@@ -51,8 +51,8 @@ def _describe_log(data_dir: str, wal_dir: str, suffix: str) -> LogData | None:
     return {
         "directory": paths.wal_dir,
         "suffix": suffix,
-        "cluster_id": hex_id(directory.cluster_id) if directory.cluster_id else None,
-        "member_id": hex_id(directory.member_id) if directory.member_id else None,
+        "cluster_id": hex_id_or_none(directory.cluster_id),
+        "member_id": hex_id_or_none(directory.member_id),
         "voters": [hex_id(member.member_id) for member in directory.members or () if member.is_voter],
         "last_term": directory.last_term or 0,
         "last_index": directory.last_index or 0,
