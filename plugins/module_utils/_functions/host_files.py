@@ -33,6 +33,14 @@ class PathChanges(t.TypedDict):
     diff: list[Result]
 
 
+class Paths(t.NamedTuple):
+    """The requested paths as the types of `ensure_files`."""
+
+    directories: list[Directory]
+    files: list[File]
+    renames: list[Rename]
+
+
 def ensure(
     *,
     directories: t.Sequence[DirectoryData] = (),
@@ -47,11 +55,12 @@ def ensure(
     List a key right before its certificate, so that they mismatch only briefly. `secrets` has the contents that no
     diff may show, by path. In check mode, a missing user, group or directory is no error: an earlier call may add it.
     """
+    paths = parse_paths(directories, files, renames, secrets)
     try:
         # Unusable paths fail before the account is created.
-        ensure_paths(directories, files, renames, secrets or {}, check=True)
+        ensure_paths(paths, check=True)
         account_changes = ensure_account(run_in_task, **account, check=check_mode) if account else []
-        changes = ensure_paths(directories, files, renames, secrets or {}, check_mode)
+        changes = ensure_paths(paths, check_mode)
     except HostFileProblem as problem:
         raise Failed(f"{problem}.") from problem
     return {
@@ -61,30 +70,23 @@ def ensure(
     }
 
 
-def ensure_paths(
-    directories: t.Sequence[DirectoryData],
-    files: t.Sequence[FileData],
-    renames: t.Sequence[RenameData],
-    secrets: t.Mapping[str, str],
-    check: bool,
-) -> PathChanges:
+def ensure_paths(paths: Paths, check: bool) -> PathChanges:
     """Creates or updates the paths, and returns the changes. `check` only reports them. Raises HostFileProblem."""
-    parsed_directories, parsed_files, parsed_renames = parse_file_options(directories, files, renames, secrets)
-    differences = ensure_files(parsed_directories, parsed_files, check, parsed_renames)
-    paths = list(dict.fromkeys(difference.path for difference in differences))
-    return {"changed": bool(paths), "changed_paths": paths, "diff": [diff_of(difference) for difference in differences]}
+    differences = ensure_files(paths.directories, paths.files, check, paths.renames)
+    changed_paths = list(dict.fromkeys(difference.path for difference in differences))
+    return {"changed": bool(changed_paths), "changed_paths": changed_paths, "diff": list(map(diff_of, differences))}
 
 
-def parse_file_options(
+def parse_paths(
     directories: t.Sequence[DirectoryData],
     files: t.Sequence[FileData],
-    renames: t.Sequence[RenameData],
-    secrets: t.Mapping[str, str],
-) -> tuple[list[Directory], list[File], list[Rename]]:
-    """Converts the requested paths to the types of `ensure_files`, with their defaults."""
-    return (
+    renames: t.Sequence[RenameData] = (),
+    secrets: t.Mapping[str, str] | None = None,
+) -> Paths:
+    """Returns the requested paths with their defaults and their secret contents."""
+    return Paths(
         [Directory(data["path"], _parse_access(data, "0755"), data.get("exclusive", False)) for data in directories],
-        [_parse_file(data, secrets) for data in files],
+        [_parse_file(data, secrets or {}) for data in files],
         [Rename(**data) for data in renames],
     )
 

@@ -13,7 +13,7 @@ from .._operations.cluster.exceptions import Refused
 from .._operations.discovery.schedule import is_role_file
 from .._operations.host.atomic import flush
 from .._operations.host.history import encode_history
-from .._operations.host.host_files import Directory, File, HostFileProblem, Rename
+from .._operations.host.host_files import HostFileProblem
 from .._operations.host.proc import replaced_binary
 from .._operations.host.programs import run_in_task
 from .._operations.host.restart_loop import find_running_service
@@ -72,16 +72,16 @@ def stage(
 
     The `preflight` runs only if something changes, unless `always_test`. A failure discards the staged files.
     """
-    requested = directories, files, renames, secrets or {}
     with opened_change(change) as opened:
-        differences = host_files.ensure_paths(*requested, check=True)
+        requested = host_files.parse_paths(directories, files, renames, secrets)
+        differences = host_files.ensure_paths(requested, check=True)
         _hide_foreign_units(differences["diff"])
         if not check_mode:
             if differences["changed"] or replaced_binary(find_service(run_in_task, opened.service).pid):
                 opened.program = program
                 opened.settings_file = settings_file
                 opened.data_dir = data_dir
-                _stage_paths(opened, differences["changed_paths"], *host_files.parse_file_options(*requested))
+                _stage_paths(opened, differences["changed_paths"], requested)
             else:
                 opened.discard()
         changed = _remove_obsolete(obsolete, check_mode) or differences["changed"]
@@ -177,7 +177,7 @@ def _state(change: Change, changed: bool, diffs: t.Sequence[Result] = ()) -> Sta
 
 def _write_files(files: t.Sequence[FileData], directories: t.Sequence[DirectoryData] = ()) -> list[Result]:
     """Writes files and directories in place, and returns their diffs."""
-    return host_files.ensure_paths(directories, files, (), {}, check=False)["diff"]
+    return host_files.ensure_paths(host_files.parse_paths(directories, files), check=False)["diff"]
 
 
 def _write_history(history: History) -> list[Result]:
@@ -195,19 +195,13 @@ def _hide_foreign_units(diffs: t.Iterable[Result]) -> None:
             diff["before"] = "the unit of another tool\n"
 
 
-def _stage_paths(
-    change: Change,
-    paths: t.Container[str],
-    directories: t.Iterable[Directory],
-    files: t.Iterable[File],
-    binaries: t.Iterable[Rename],
-) -> None:
-    """Stages those of the directories, files and binaries that have one of the `paths`."""
+def _stage_paths(change: Change, paths: t.Container[str], requested: host_files.Paths) -> None:
+    """Stages those of the requested directories, files and binaries that have one of the `paths`."""
     try:
         change.stage(
-            [directory for directory in directories if directory.path in paths],
-            [file for file in files if file.path in paths],
-            [binary for binary in binaries if binary.path in paths],
+            [directory for directory in requested.directories if directory.path in paths],
+            [file for file in requested.files if file.path in paths],
+            [binary for binary in requested.renames if binary.path in paths],
         )
     except (OSError, HostFileProblem):
         change.discard()
