@@ -345,22 +345,13 @@ def _is_unchanged(
 
 def _certificate_data(required: RequiredCertificate) -> CertificateData:
     """Returns why a certificate needs renewal, if it does, and whether it is still usable."""
-    spec = CertificateSpec(
-        names=tuple(required.get("names", ())),
-        renew_before_days=required.get("renew_before_days", _RENEW_BEFORE_DAYS),
-        key=required.get("key", ""),
-        key_type=required.get("key_type", ""),
-        ca=required.get("ca", ""),
-        given=required.get("given", ""),
-        given_key=required.get("given_key", ""),
-    )
+    spec = CertificateSpec(**required)
     now = time.time()
-    renewal_reason = why_certificate_is_due(required["path"], spec, now)
     return {
-        "path": required["path"],
-        "due": renewal_reason or None,
+        "path": spec.path,
+        "due": why_certificate_is_due(spec, now) or None,
         "given": required.get("given"),
-        "usable": is_usable_key_pair(required["path"], spec.key, now),
+        "usable": is_usable_key_pair(spec.path, spec.key, now),
     }
 
 

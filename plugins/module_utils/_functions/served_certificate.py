@@ -26,16 +26,6 @@ def verify_served_certificates(
     Handshakes are retried for `wait_timeout` seconds, because they can fail while files are being replaced. If a name
     resolves to a loopback address such as 127.0.1.1, the handshake goes to the IPv4 URL in `listen_urls` with its port.
     """
-    checks = [
-        CertificateCheck(
-            certificate=options["certificate"],
-            key=options["key"],
-            ca_cert=options.get("ca_cert", ""),
-            served_at=tuple(options.get("served_at", ())),
-            accepted_by=tuple(options.get("accepted_by", ())),
-            listen_urls=tuple(listen_urls),
-        )
-        for options in certificates
-    ]
+    checks = [CertificateCheck(**options, listen_urls=listen_urls) for options in certificates]
     verify_certificates(checks, request_timeout, wait_timeout)
     return {"changed": False}

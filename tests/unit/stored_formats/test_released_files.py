@@ -111,8 +111,10 @@ def test_ca_directory_can_sign_and_matches_the_host(stored, host, now):
 @pytest.mark.parametrize(("kind", "ca"), [("server", "ca"), ("peer", "peer-ca"), ("client", "ca")])
 def test_host_certificates_need_no_renewal(host, now, kind, ca):
     names = () if kind == "client" else ("192.0.2.1", "n1", "localhost", "127.0.0.1", "::1")
-    wanted = CertificateSpec(names, key=str(host / f"pki/{kind}.key"), ca=(host / f"pki/{ca}.crt").read_text())
-    assert not why_certificate_is_due(str(host / f"pki/{kind}.crt"), wanted, now)
+    wanted = CertificateSpec(
+        str(host / f"pki/{kind}.crt"), names, key=str(host / f"pki/{kind}.key"), ca=(host / f"pki/{ca}.crt").read_text()
+    )
+    assert not why_certificate_is_due(wanted, now)
 
 
 @pytest.mark.parametrize("name", ["etcd.env", "first_start.env"])

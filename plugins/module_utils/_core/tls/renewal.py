@@ -39,7 +39,7 @@ class Requirement:
     Without `ca` or `key_type`, any is accepted.
     """
 
-    names: tuple[str, ...] = ()
+    names: t.Sequence[str] = ()
     renew_before_days: float = 30.0
     ca: CertificateIdentity | None = None
     key_type: str = ""

@@ -41,14 +41,14 @@ def renewal_of(directory: str, signing_ca: str, common_name: str | None, within_
     `signing_ca` is the PEM of the CA that must have signed it. If `common_name` is None, any name is accepted.
     """
     path = f"{directory}/{CERTIFICATE_FILE}"
-    spec = CertificateSpec(renew_before_days=0, key=f"{directory}/{KEY_FILE}", ca=signing_ca)
-    reason = why_certificate_is_due(path, spec, now)
+    spec = CertificateSpec(path, renew_before_days=0, key=f"{directory}/{KEY_FILE}", ca=signing_ca)
+    reason = why_certificate_is_due(spec, now)
     if reason:
         return Renewal(reason)
     installed = parse_certificates(read_text_if_exists(path))[0]
     if common_name is not None and common_name != installed.common_name:
         return Renewal("its common name has changed")
-    reason = why_certificate_is_due(path, CertificateSpec(renew_before_days=within_days), now)
+    reason = why_certificate_is_due(CertificateSpec(path, renew_before_days=within_days), now)
     return Renewal(reason, can_wait=bool(reason))
 
 
@@ -63,9 +63,7 @@ def handshake_problem(directory: str, urls: t.Sequence[str], timeout: float) -> 
     """Returns why a handshake with the TLS files in `directory` fails at one of the URLs; empty if all succeed."""
     certificate, key, ca_cert = (f"{directory}/{name}" for name in (CERTIFICATE_FILE, KEY_FILE, CA_FILE))
     try:
-        verify_certificates(
-            [CertificateCheck(certificate, key, ca_cert, accepted_by=tuple(urls))], timeout, wait_timeout=0
-        )
+        verify_certificates([CertificateCheck(certificate, key, ca_cert, accepted_by=urls)], timeout, wait_timeout=0)
     except EtcdError as error:
         return error.message
     return ""

@@ -20,12 +20,13 @@ from .digest import file_digest
 
 @dataclass(frozen=True)
 class CertificateSpec:
-    """The requirements for a certificate: names, remaining validity, key (a path) and signing CA (PEM).
+    """The requirements for the certificate at `path`: names, remaining validity, key (a path) and signing CA (PEM).
 
     They are ignored for a user-supplied certificate: `given` is its PEM, and `given_key` the SHA-256 of its key.
     """
 
-    names: tuple[str, ...] = ()
+    path: str
+    names: t.Sequence[str] = ()
     renew_before_days: float = 30.0
     key: str = ""
     ca: str = ""
@@ -109,8 +110,9 @@ def is_usable_key_pair(path: str, key: str, now: float) -> bool:
     return certificate.not_after > now and not key_pair_problem(path, key)
 
 
-def why_certificate_is_due(path: str, wanted: CertificateSpec, now: float) -> str:
+def why_certificate_is_due(wanted: CertificateSpec, now: float) -> str:
     """Returns why the certificate must be issued or replaced at `now`; empty if it meets the requirements."""
+    path = wanted.path
     if wanted.given:
         return reason_to_replace(read_text_if_exists(path) == wanted.given, checksum(wanted.key) == wanted.given_key)
     try:

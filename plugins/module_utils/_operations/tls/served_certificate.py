@@ -39,9 +39,9 @@ class CertificateCheck:
     certificate: str
     key: str
     ca_cert: str = ""
-    served_at: tuple[str, ...] = ()
-    accepted_by: tuple[str, ...] = ()
-    listen_urls: tuple[str, ...] = ()
+    served_at: t.Sequence[str] = ()
+    accepted_by: t.Sequence[str] = ()
+    listen_urls: t.Sequence[str] = ()
 
 
 def verify_certificates(checks: t.Iterable[CertificateCheck], request_timeout: float, wait_timeout: float) -> None:

@@ -31,15 +31,15 @@ NOW = datetime.datetime(2026, 6, 1, tzinfo=datetime.timezone.utc)
 
 def test_missing_or_invalid_certificate_is_due(tmp_path):
     (tmp_path / "text").write_text("no certificate")
-    assert why_certificate_is_due(str(tmp_path / "nothing"), CertificateSpec(), time.time()) == "it does not exist"
+    assert why_certificate_is_due(CertificateSpec(str(tmp_path / "nothing")), time.time()) == "it does not exist"
     assert (
-        why_certificate_is_due(str(tmp_path / "text"), CertificateSpec(), time.time())
+        why_certificate_is_due(CertificateSpec(str(tmp_path / "text")), time.time())
         == "it contains no certificate in PEM format"
     )
 
 
 def due(certificate, **wanted):
-    return why_certificate_is_due(str(certificate), CertificateSpec(**wanted), NOW.timestamp())
+    return why_certificate_is_due(CertificateSpec(str(certificate), **wanted), NOW.timestamp())
 
 
 def test_certificate_is_due_after_a_ca_change(tmp_path):
