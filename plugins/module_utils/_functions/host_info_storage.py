@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import typing as t
+from dataclasses import asdict
 
 from .._core.state.hosts import DATA
 from .._core.state.model import hex_id, hex_id_or_none
@@ -41,7 +42,7 @@ def describe_data_dir(path: str, wal_dir: str, is_running: bool) -> DataDirData:
 
 
 def raft_files_data(data_dir: str, wal_dir: str) -> Result:
-    """Returns what an upgrade must know from the Raft files and the database. `reason` says why a read has failed."""
+    """Returns the fields of RaftFiles, which an upgrade needs, from the Raft files and the database."""
     # Only an upgrade needs it.
     from .._operations.data.raft_files import examine_raft_files  # pylint: disable=import-outside-toplevel
 
@@ -57,15 +58,8 @@ def raft_files_data(data_dir: str, wal_dir: str) -> Result:
         # Without the database the removed members are unknown, and an upgrade needs them.
         problem = raft_files.reason or "the database cannot be read"
     return {
-        "snapshot_index": raft_files.snapshot_index,
-        # The last entries after that snapshot on which etcd 3.7 and 3.6 may panic, or 0. etcd up to 3.5 writes the
-        # first kind at every start, and 3.4 the second for every /health request.
-        "last_v2_request_index": raft_files.last_v2_request_index,
-        "last_v2_read_index": raft_files.last_v2_read_index,
-        # The first few keys of the v2 store, which keep etcd 3.6 from starting.
+        **asdict(raft_files),
         "v2_keys": list(raft_files.v2_keys),
-        "last_index": raft_files.last_index,
-        "last_change_index": raft_files.last_change_index,
         # etcd 3.4 updates it only when a key is written.
         "stored_index": stored_index,
         "removed": [hex_id(member_id) for member_id in removed_ids],

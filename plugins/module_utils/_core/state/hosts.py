@@ -54,8 +54,9 @@ class RaftFiles:
 
     snapshot_index: the latest snapshot that etcd would start from.
     last_v2_request_index: the last entry after the snapshot that etcd 3.7 cannot read (etcd 3.7.3
-        server/etcdserver/server.go applyEntryNormal).
-    last_v2_read_index: the last v2 API read after the snapshot, on which 3.6 panics.
+        server/etcdserver/server.go applyEntryNormal). etcd up to 3.5 writes one at every start.
+    last_v2_read_index: the last v2 API read after the snapshot, on which 3.6 panics. 3.4 writes one for every /health
+        request.
     v2_keys: the first few v2 keys in the snapshot or WAL. They prevent 3.6 from starting.
     last_index: the last entry.
     last_change_index: the last membership change after the snapshot.
