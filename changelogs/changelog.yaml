@@ -691,6 +691,8 @@ releases:
         ``ambiguous_name``.
       - Give a Raft index instead of ``etcd_cluster_restore_until=end`` to leave out
         entries that no member has recorded as committed.
+      - Give certificates, keys and passwords as regular files, not pipes, and within
+        the limits.
       - Handle ``keys_differ``, ``no_keys_selected`` and ``verification_failed`` if
         ``restore_keys`` may leave no selected key with the source's value. Accept
         ``unmatched_pattern`` if one of several patterns may match no key.
@@ -701,8 +703,11 @@ releases:
         plugin still read them.
       - In modules, quote numeric keys and passwords, correct invalid ``ETCDCTL_INSECURE_*``
         values, and set ``endpoints`` beside ``ETCDCTL_DISCOVERY_SRV``.
+      - 'Install dnf''s versionlock plugin, or set ``etcd_cluster_hold_packages: false``.'
       - Quote ``-e`` values that have spaces, and rename unknown variables that resemble
         a protection.
+      - 'Quote numeric names and CA passphrases. For an existing cluster or CA, give
+        the number as Ansible has read it: ``"83"`` for ``0123``.'
       - Remove ``hosts`` and ``handshakes`` from calls of ``status_table`` and ``cluster_findings``,
         and pass their other options by name.
       - Remove ``restore`` from plays that run regularly, or set a new ``etcd_cluster_restore_again``.
@@ -723,6 +728,10 @@ releases:
       - 'Use ``etcd_alarm_info`` to list alarms: ``etcd_alarm`` requires ``state:
         absent``. Use the entry point ``plan`` instead of ``preview``, and the option
         ``certificates`` of ``etcd_certificate_check`` instead of ``wanted`` and ``hosts``.'
+      - Use the exit code or the ``findings`` of ``check`` and ``cluster_findings``,
+        whose text has no ``FAILURE:`` and ``WARNING:`` lines.
+      - With the Molecule driver, rename variables that clash with its new ones. Plain
+        ``etcdctl`` asks another member if the host's etcd is down.
       bugfixes:
       - Backups that are uploaded to one directory in the same second do not overwrite
         each other.
@@ -730,36 +739,71 @@ releases:
         newest backup.
       - Creating the CAs keeps an existing ``.gitignore``, and hides no other files
         from git.
+      - Discovery refuses an oversized configuration file instead of using its first
+        part.
+      - Fail if the etcd packages cannot be held.
+      - Frequent lease revocations neither cost a replay its checkpoints, nor make
+        a database look damaged.
+      - Next steps omit a start or replay of destroyed data, and membership changes
+        that ``etcd_member`` would refuse.
+      - Refuse a number as a name or a CA passphrase, because YAML may have changed
+        it.
+      - Refuse an oversized file, a FIFO or a deeply nested directory with ``limit_exceeded``,
+        instead of exhausting the memory, hanging or crashing.
+      - Refuse with ``would_not_start`` to stop a member whose database ends before
+        its Raft snapshot (etcd issue 21636).
       - The role's results are no longer corrupted by a password that occurs in them,
         so it also accepts one that occurs in a member's name or URL.
+      - etcd_alarm, etcd_defrag, etcd_downgrade - fail if the membership lock keeps
+        expiring, instead of retrying without end.
       - etcd_backup - refuse with ``masked_result`` instead of storing a name or record
         in which Ansible has masked a password.
       - etcd_data_dir_snapshot - give the snapshot the member's last Raft index, so
         that a replay skips no entry.
       - restore - order the clusters in a directory by the record that each restore
         writes, instead of by clocks.
+      - restore - refuse the target ``end`` if no WAL can be read, instead of taking
+        the backup for the latest state.
+      - restore, restore_keys - the memory of a replay and of a key restore does not
+        grow with each key.
       - restore_keys - after ``allocation_conflict``, the printed command leaves out
         objects that would create an omitted claim anew.
       - restore_keys - keep a lock or leader key that a client holds with another
         lease, even with ``keys_differ``.
+      - restore_keys - list the deletions of a cluster with 500,000 leases, and match
+        many patterns as fast as one.
       - restore_keys - refuse a list of patterns with ``unmatched_pattern`` if one
         of them matches no key.
       - restore_keys - wait up to three minutes until Kubernetes has reserved restored
         node ports and cluster IPs.
+      - status, check - report a member's failed disk instead of ending with ``Task
+        failed``.
       minor_changes:
       - A root password file, a list of checksums and the key of a private CA may
         be in UTF-16.
       - Each call of the role that may change a host is logged in its journal under
         the identifier ``ansible-quorum.etcd``, without arguments.
+      - Molecule driver - plain ``etcdctl`` works on every host, also with TLS and
+        authentication. Add the variables ``etcd_data_dir``, ``etcd_ca_file``, ``etcd_cert_file``
+        and ``etcd_key_file``, and the state ``unreachable``.
       - The error for a cron expression in a schedule gives an example instead of
         a translation.
       - The playbooks are faster, because the role starts no ``AnsibleModule`` for
         its own work on the hosts, and the controller caches the collection's bytecode
         in ``~/.ansible``.
+      - The refusal of another tool's backup directory names an intact snapshot in
+        it.
       - ansible-doc lists the role's common variables once, under the entry point
         ``main``.
+      - check - print the findings as ``status`` does, with one finding for a problem
+        that the jobs of several hosts share.
+      - etcd_backup - a drill names the etcd release that it needs, and ``replay_with=download``
+        fetches it.
       - etcd_snapshot, etcd_backup, etcd_data_dir_snapshot - return ``snapshot.is_stale``.
       - etcd_snapshot_restore - add the option ``origin``, and return ``revoked_keys``.
+      - restore - say in the plan and the summary when the data ends.
+      - restore_keys - the commands for an encrypted history need no identity while
+        the cluster still has the revision.
       - rotate_certificates - refuse a misspelled variable that decides which CAs
         remain trusted.
       - show - the module is public.

@@ -9,7 +9,7 @@ import typing as t
 
 from ..member.join import EXISTING, environment, initial_cluster, initial_cluster_names
 from ..refusals.refusal import Refusal, as_sentence
-from ..state.model import Cluster, EndpointHealth, Member, hex_id
+from ..state.model import Cluster, EndpointHealth, Member, hex_id, hex_id_or_none
 from ..state.quorum import Progress, Quorum, alarms_of, lag_of, progress_of, quorum_of, unhealthy_reason
 from ..state.steps import Step
 
@@ -48,7 +48,7 @@ def quorum_data(quorum: Quorum) -> QuorumData:
 
 def _identity_data(member_id: int, name: str | None, peer_urls: t.Sequence[str]) -> MemberIdentity:
     # The record describes a member that exists. One that is only planned has no ID, and may have no name.
-    return t.cast("MemberIdentity", {"id": _hex_id_or_none(member_id), "name": name, "peer_urls": list(peer_urls)})
+    return t.cast("MemberIdentity", {"id": hex_id_or_none(member_id), "name": name, "peer_urls": list(peer_urls)})
 
 
 def member_data(cluster: Cluster, member: Member) -> MemberData:
@@ -73,7 +73,7 @@ def member_status_data(cluster: Cluster, member: Member) -> MemberProgress:
         "error": None,
         "version": status.version if status else None,
         "storage_version": status.storage_version if status and status.storage_version else None,
-        "leader": _hex_id_or_none(status.leader_id) if status else None,
+        "leader": hex_id_or_none(status.leader_id) if status else None,
         "raft_term": status.raft_term if status else None,
         "raft_index": status.raft_index if status else None,
         "raft_applied_index": status.raft_applied_index if status else None,
@@ -101,10 +101,6 @@ def member_status_data(cluster: Cluster, member: Member) -> MemberProgress:
     if feature_gates is not None:
         data["feature_gates"] = list(feature_gates)
     return data
-
-
-def _hex_id_or_none(member_id: int) -> str | None:
-    return hex_id(member_id) if member_id else None
 
 
 def health_data(health: EndpointHealth) -> Data:

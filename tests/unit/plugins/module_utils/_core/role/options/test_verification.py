@@ -96,8 +96,9 @@ def test_only_an_adoption_compares_the_units():
     assert not verified("restart", member).takeover
 
 
-def test_a_warning_of_the_parser_is_passed_on():
-    assert ["etcd_cluster_name" in warning for warning in verified("main", name=7).warnings] == [True]
+def test_a_warning_about_the_variables_is_passed_on():
+    warnings = verified("main", password="s3cret", clients=[{"name": "billing", "hosts": "h2", "dest": "/b"}]).warnings
+    assert ["billing" in warning for warning in warnings] == [True]
 
 
 @pytest.mark.parametrize(
