@@ -97,7 +97,8 @@ def test_only_an_adoption_compares_the_units():
 
 
 def test_a_warning_about_the_variables_is_passed_on():
-    warnings = verified("main", password="s3cret", clients=[{"name": "billing", "hosts": "h2", "dest": "/b"}]).warnings
+    clients = [{"name": "billing", "hosts": "h2", "dest": "/etc/billing", "password": "b1lling"}]
+    warnings = verified("main", password="s3cret", clients=clients).warnings
     assert ["billing" in warning for warning in warnings] == [True]
 
 
