@@ -114,6 +114,8 @@ def test_member_with_a_failed_disk_is_restarted_only_with_its_own_code(
 def test_snapshot_gap_that_opens_during_the_wait_prevents_the_restart(host, monkeypatch, tmp_path):
     write_member(tmp_path / "member")
     monkeypatch.setattr(module, "running_directories", lambda _run, _unit: (str(tmp_path), ""))
+    # The real write would race with the simulated clock.
+    monkeypatch.setattr(disks, "write_error", lambda _directory: None)
     monkeypatch.setattr(restart, "find_gap", lambda *_paths: "" if host.cluster.leader == 1 else "a gap")
     run = host.etcd_restart("m1")
     assert (run.refusal, host.restarts) == ("would_not_start", []), run
