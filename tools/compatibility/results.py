@@ -25,20 +25,14 @@ are tested on [other tools' clusters](../guides/adopt.md#supported-playbooks).
 """
 HEAD = """# Compatibility
 
-This generated page lists the tested versions of etcd, ansible-core and Python, with the latest results for each.
+This page is generated from the latest test results.
 
 ## etcd
 
-`make compatibility RELEASE=3.6` runs the integration tests and scenarios on that etcd version, adds the result to
-`tools/compatibility/results.json`, and regenerates this page.
+`make compatibility RELEASE=3.6` runs the integration tests of the modules and the inventory plugin, and the scenarios of
+the modules and the role. It omits tests that need other versions, such as an upgrade from 3.4.
 
-Each result names the version of the collection that was in development when the tests ran. It covers the code of that
-day, and no later change, even within the same version. Other patch releases of etcd are not covered.
-
-- The integration tests are those of the modules, their etcd client and the inventory plugin. Those of the playbooks
-  are not included.
-- The scenarios test the modules and the role in containers.
-- Tests that need other versions, such as an upgrade from 3.4, do not run.
+A result covers only that patch release of etcd, and the collection's code of that day.
 """
 
 
