@@ -40,7 +40,8 @@ def play_in_shell(site: Site, playbook: str, *options: str, **variables: Any) ->
 
 
 def undo_commands(output: str, target: str = "restore_until") -> list[str]:
-    """Returns the printed restore commands that set the variable `target`, in order."""
-    commands = re.findall(rf"^ +(ansible-playbook .*{target}.*restore_keys.*)$", output, re.MULTILINE)
+    """Returns the printed restore commands that set the variable `target`, in order, without those that only list."""
+    printed = re.findall(rf"^ +(ansible-playbook .*{target}.*restore_keys.*)$", output, re.MULTILINE)
+    commands = [command for command in printed if "--check" not in command]
     assert commands, output
     return commands
