@@ -37,6 +37,7 @@ def value(name, raw):
         ("members", ["1"], ["1", ["1"]]),
         ("members", ["010", "1.10"], ["010,1.10"]),
         ("members", [], [None, "", "[]"]),
+        ("recover_from", "", [None, False, " "]),
         ("members", [","], [","]),
         ("accept", ["version_bug"], ["VERSION_BUG"]),
         ("listen_peer_urls", [URL], [URL, f" {URL}/", [f"{URL}//"]]),
