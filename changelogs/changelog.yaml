@@ -712,8 +712,8 @@ releases:
         and pass their other options by name.
       - Remove ``restore`` from plays that run regularly, or set a new ``etcd_cluster_restore_again``.
         Repeating it after keys have changed causes ``already_restored``.
-      - Replace your calls of internal plugins, and of ``evaluate``, ``role_check``,
-        ``log_complaints`` and ``same_release``, with the role or Ansible's own plugins.
+      - Replace calls of internal plugins, and of ``evaluate``, ``role_check``, ``log_complaints``
+        and ``same_release``, with the role or Ansible's own plugins.
       - Run ``status`` or ``check`` instead of ``etcd_host_info`` and ``etcd_served_certificate``,
         and ``deploy`` instead of ``member_certificates``. Instead of ``etcd_ca_info``,
         read a rotation's stage from the CA directory. Replace the lookup ``pem``

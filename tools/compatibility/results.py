@@ -29,8 +29,8 @@ This page is generated from the latest test results.
 
 ## etcd
 
-`make compatibility RELEASE=3.6` runs the integration tests of the modules and the inventory plugin, and the scenarios of
-the modules and the role. It omits tests that need other versions, such as an upgrade from 3.4.
+`make compatibility RELEASE=3.6` runs the integration tests of the modules and the inventory plugin, and the scenarios
+of the modules and the role. It omits tests that need other versions, such as an upgrade from 3.4.
 
 A result covers only that patch release of etcd, and the collection's code of that day.
 """
