@@ -67,12 +67,12 @@ class _LimitedStream:
 class TarHeader(tarfile.TarInfo):
     """The `tarinfo` with which an archive can be read once from its start in bounded memory."""
 
-    def _proc_member(self, archive: t.Any) -> t.Any:
+    def _proc_member(self, tarfile: t.Any) -> t.Any:
         # tarfile names this method as the entry point for subclasses. It reads an extended header whole.
         if not self.isreg():
             require_size("a header in the tar archive", self.size)
-        archive.members.clear()
-        return super()._proc_member(archive)  # type: ignore[misc]
+        tarfile.members.clear()
+        return super()._proc_member(tarfile)  # type: ignore[misc]
 
 
 class _ZipSource:
