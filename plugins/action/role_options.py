@@ -143,6 +143,7 @@ class ActionModule(Action):
             **discovered.facts,
             "role_id": self._role_id,
             "instance": discovered.instance,
+            "discovery_failure": self._host.failure,
             "requests_plaintext": self._variables.requests_plaintext(),
             "accept_is_extra": is_extra_variable(self._task, "etcd_cluster_accept"),
             "other_data": unclaimed_data(

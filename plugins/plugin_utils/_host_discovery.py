@@ -14,6 +14,7 @@ from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleE
 from ansible.utils.display import Display
 
 from ..module_utils._core.config.host_network import HostNetwork
+from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.records.discovery import Data, Discovery
 from ..module_utils._core.refusals.refusal import Refusal
 from ..module_utils._core.refusals.refused import Refused
@@ -28,14 +29,18 @@ _DEFAULT_ROUTES = {"gather_subset": ["!all", "!min", "network"], "filter": ["ans
 
 
 class HostDiscovery:
-    """A reader of one host's etcd instances and addresses. `facts` collects the facts that it gathers."""
+    """A reader of one host's etcd instances and addresses.
+
+    `facts` collects the facts that it gathers. `failure` is the result of a failed discovery that a diagnosis reports.
+    """
 
     def __init__(self, target: Target) -> None:
         self._target = target
         self.facts: Data = {}
+        self.failure: Data = {}
 
     def instances(self, query: Data, operation: Operation, is_required: bool) -> Discovery:
-        """Returns the result of a discovery, which is empty if the host is unreachable and not required."""
+        """Returns the result of a discovery, which is empty if the run continues without this host."""
         try:
             return discover(self._call, query)
         except AnsibleConnectionFailure:
@@ -43,6 +48,9 @@ class HostDiscovery:
                 raise
             return {}
         except (AnsibleError, Refused) as error:
+            if operation.diagnoses:
+                self.failure = refusal_result(error.refusal) if isinstance(error, Refused) else {"msg": str(error)}
+                return {}
             if not operation.tolerates_unreadable_hosts:
                 raise
             host = self._target.variables["inventory_hostname"]

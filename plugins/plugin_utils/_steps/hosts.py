@@ -28,7 +28,7 @@ from .. import _leases
 from .._call import Call
 from .._compat import Data
 from .._scope import EACH_HOST, reads, writes
-from .._step import Result, Step
+from .._step import End, Result, Step
 from . import change, former_hosts, identity, lease, protections
 from .jobs import check_calls as job_checks
 
@@ -98,6 +98,8 @@ def with_own_trust(run: Run, result: Result) -> Result:
 
 def _run_inspection(step: Step, inspection: Inspection) -> Result:
     """Inspects the host. If the run has locked any host against other runs, locks this host first."""
+    if step.run.options["discovery_failure"]:
+        raise End({"failed": True, **step.run.options["discovery_failure"]})
     if step.run.operation.diagnoses:
         return inspect_with_evidence(step, inspection)
     if _leases.hosts():

@@ -228,7 +228,12 @@ def test_input_beyond_a_limit_is_replaced(cluster, tmp_path):
     cluster.shell("node3", "cp -a /etc/default/etcd /root/etcd; truncate -s 1G /etc/default/etcd")
     try:
         advice(cluster, "limit_exceeded", "restart")
-        advice(cluster, "limit_exceeded", "status")
+        shown = day_two.result_of(cluster.run("status"), "Show the members")
+        assert [(one["code"], one["member"]) for one in shown["findings"] if one["severity"] == "failure"] == [
+            ("inspection_failed", "node3")
+        ]
+        assert [member["healthy"] for member in shown["members"]] == [True] * 3
+        assert "inspection_failed" in [one["code"] for one in day_two.failures(cluster, "check")[-1]["findings"]]
     finally:
         cluster.shell("node3", "mv /root/etcd /etc/default/etcd")
     day_two.succeeds(cluster, "restart", "--check")

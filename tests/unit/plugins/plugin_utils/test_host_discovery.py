@@ -9,11 +9,16 @@ from unittest import mock
 
 import pytest
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import DEPLOY, MONITOR, STATUS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import BACKUP, DEPLOY, MONITOR, STATUS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._host_discovery import HostDiscovery
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS
 
 FAILED = {"failed": True, "msg": "sudo: a password is required"}
+REFUSED = {
+    "failed": True,
+    "msg": "too large",
+    "refusal": {"code": "limit_exceeded", "message": "too large", "next_step": "Replace it."},
+}
 ROUTE = {"ansible_facts": {"ansible_default_ipv4": {"address": "10.0.0.9"}}}
 
 
@@ -53,7 +58,15 @@ def test_an_unreachable_host_fails_only_if_it_is_required():
 
 def test_an_unreadable_host_does_not_count_as_one_without_etcd():
     with pytest.raises(AnsibleActionFail):
-        HostDiscovery(target(FAILED)).instances({}, STATUS, is_required=False)
+        HostDiscovery(target(FAILED)).instances({}, BACKUP, is_required=False)
+
+
+@pytest.mark.parametrize(("result", "code"), [(FAILED, None), (REFUSED, "limit_exceeded")])
+def test_a_diagnosis_keeps_the_failure_for_its_report(result, code):
+    discovery = HostDiscovery(target(result))
+    assert discovery.instances({}, STATUS, is_required=False) == {}
+    assert result["msg"] in discovery.failure["msg"]
+    assert discovery.failure.get("refusal", {}).get("code") == code
 
 
 def test_monitor_continues_without_privilege_escalation():

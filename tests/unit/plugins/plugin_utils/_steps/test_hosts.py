@@ -53,6 +53,12 @@ def test_status_collects_the_evidence_in_its_inspection():
     assert (step.args("host_info")["evidence"]["unit"], len(step.result["requested"])) == ("etcd", 2)
 
 
+def test_a_failed_discovery_is_the_result_of_the_inspection():
+    run = Run("status", discovery_failure={"msg": "too large", "refusal": {"code": "limit_exceeded"}})
+    step = play("hosts.inspect_briefly", run.context())
+    assert (step.outcome, step.labels) == ("limit_exceeded", [])
+
+
 @pytest.mark.parametrize(("record", "labels"), [("checksum", ["member_change resolve", "host_info"]), (None, [])])
 def test_an_interrupted_change_is_undone_and_the_host_inspected_again(record, labels):
     run = Run()

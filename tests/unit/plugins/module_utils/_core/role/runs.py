@@ -200,6 +200,7 @@ def _host(number, entry_point, check_mode, overrides):
         "unit_name": "etcd",
         "last_run": {"run_id": "earlier", "held": False},
         "instance": {},
+        "discovery_failure": {},
         "explicit": [],
         "backup_recipients": [],
         "requests_plaintext": False,
