@@ -34,6 +34,7 @@ bugfixes:
   - Frequent lease revocations neither cost a replay its checkpoints, nor make a database look damaged.
   - status, check - report a member's failed disk instead of ending with ``Task failed``.
   - status, check - report a host whose etcd configuration cannot be read, and diagnose the others.
+  - Scheduled backups, etcd_snapshot, etcd_backup and etcd_data_dir_snapshot fail if the snapshot lacks v2 keys, unless ``v2_keys`` is accepted.
   - Next steps omit a start or replay of destroyed data, and membership changes that ``etcd_member`` would refuse.
   - etcd_alarm, etcd_defrag, etcd_downgrade - fail if the membership lock keeps expiring, instead of retrying without end.
   - Fail if the etcd packages cannot be held.

@@ -28,4 +28,5 @@ options:
 notes:
   - Run this module once per cluster, for example with C(run_once).
   - If authentication is enabled, taking a snapshot requires the V(root) role.
+  - A snapshot has no v2 keys. If the cluster lists any, the module refuses unless O(accept) has V(v2_keys).
 """

@@ -69,10 +69,10 @@ options:
   accept:
     description:
       - The refusal codes to override. With V(later_writes_exist), the snapshot may end before the revision that the
-        member's unusable database had reached.
+        member's unusable database had reached. With V(v2_keys), it may lack the member's v2 keys.
     type: list
     elements: str
-    choices: [later_writes_exist]
+    choices: [later_writes_exist, v2_keys]
     default: []
     version_added: 1.0.0
   rehearse_with:
@@ -165,7 +165,7 @@ def main() -> None:
             "dest": {"type": "path", "required": True},
             "force": {"type": "bool", "default": False},
             "database_only": {"type": "bool", "default": False},
-            "accept": {"type": "list", "elements": "str", "choices": ["later_writes_exist"], "default": []},
+            "accept": {"type": "list", "elements": "str", "choices": ["later_writes_exist", "v2_keys"], "default": []},
             "rehearse_with": {"type": "path", "context": {"form": "command"}},
             "wait_timeout": {"type": "float", "default": 600.0},
         },

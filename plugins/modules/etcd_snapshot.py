@@ -24,6 +24,7 @@ description:
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
+  - quorum.etcd._accept
   - quorum.etcd._attributes
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
@@ -297,7 +298,11 @@ error:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_snapshot import provide_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
+    ACCEPT,
+    CONNECTION,
+    CONNECTION_TOGETHER,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.run import run_module
 
@@ -314,6 +319,7 @@ def main() -> None:
             "max_size": {"type": "bytes", "context": {"form": "size"}},
             "skip_hash_check": {"type": "bool", "default": False},
             "stall_timeout": {"type": "float", "default": 60.0},
+            **ACCEPT,
             **CONNECTION,
         },
         required_together=CONNECTION_TOGETHER,

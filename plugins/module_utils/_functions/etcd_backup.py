@@ -78,7 +78,7 @@ def stage_backup(
         )
         result = {**saved, "rehearsed": bool(rehearse_with) and not check_mode, "damaged_members": []}
     else:
-        result = _stage_download(staging, connection, rehearse_with, stall_timeout, check_mode)
+        result = _stage_download(staging, connection, rehearse_with, stall_timeout, accept, check_mode)
     if not check_mode:
         give_to_owner(staging, os.path.dirname(staging))
     return result
@@ -101,11 +101,21 @@ def rehearse_staged(*, staging: str, rehearse_with: str) -> CheckedBackup:
 
 
 def _stage_download(
-    staging: str, connection: ConnectionOptions, rehearse_with: str, stall_timeout: float, check_mode: bool
+    staging: str,
+    connection: ConnectionOptions,
+    rehearse_with: str,
+    stall_timeout: float,
+    accept: t.Sequence[str],
+    check_mode: bool,
 ) -> ProvidedSnapshot:
     """Saves a snapshot of the running cluster, which stays even if it is stale or its rehearsal fails."""
     result = etcd_snapshot.provide_snapshot(
-        dest=staging, connection=connection, force=True, stall_timeout=stall_timeout, check_mode=check_mode
+        dest=staging,
+        connection=connection,
+        force=True,
+        stall_timeout=stall_timeout,
+        accept=accept,
+        check_mode=check_mode,
     )
     if check_mode:
         return result

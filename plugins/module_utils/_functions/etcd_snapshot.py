@@ -12,7 +12,7 @@ import typing as t
 
 from .._core.backup.snapshot_refusals import without_quorum
 from .._core.backup.snapshots import Retention, Snapshot
-from .._core.refusals.refusal import Refusal
+from .._core.refusals.refusal import V2_KEYS, Refusal
 from .._core.state.model import hex_id
 from .._operations.backup.backups import remove_outdated
 from .._operations.backup.snapshot import SnapshotResult, take_snapshot
@@ -56,6 +56,7 @@ def provide_snapshot(
     max_size: int | None = None,
     skip_hash_check: bool = False,
     stall_timeout: float = 60.0,
+    accept: t.Sequence[str] = (),
     check_mode: bool = False,
 ) -> ProvidedSnapshot:
     """Takes a snapshot or verifies the existing one, then deletes outdated snapshots.
@@ -66,7 +67,7 @@ def provide_snapshot(
     existed = os.path.lexists(path)
     rehearsed = bool(rehearse_with) and not check_mode
     if state == "present" and (force or not existed):
-        download = _download_snapshot(connection, path, rehearse_with, stall_timeout, check_mode)
+        download = _download_snapshot(connection, path, rehearse_with, stall_timeout, accept, check_mode)
         warnings = [*download.warnings, *record_warnings(download.snapshot or path)]
         found = _Found(download.snapshot, download.refusal, warnings, download)
     else:
@@ -133,13 +134,18 @@ def _flush_existing(path: str) -> None:
 
 
 def _download_snapshot(
-    connection: ConnectionOptions, path: str, rehearse_with: str, stall_timeout: float, check_mode: bool
+    connection: ConnectionOptions,
+    path: str,
+    rehearse_with: str,
+    stall_timeout: float,
+    accept: t.Sequence[str],
+    check_mode: bool,
 ) -> SnapshotResult:
     """Saves a snapshot of the cluster at `path`, and rehearses its restore if `rehearse_with` is set."""
     with EndpointPool(connection_of(connection)) as pool:
         # The file at `path` may be the last good backup, so it is replaced only after the rehearsal.
         test = functools.partial(rehearse, binary=rehearse_with) if rehearse_with else None
-        return take_snapshot(pool, path, stall_timeout, check_mode, test)
+        return take_snapshot(pool, path, stall_timeout, check_mode, test, refuses_v2_keys=V2_KEYS not in accept)
 
 
 def _cluster_id_and_revision(

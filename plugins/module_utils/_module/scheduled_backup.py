@@ -11,9 +11,11 @@ import typing as t
 
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.names import HOST, parse_backup_name, taker_name
+from .._core.backup.snapshot_refusals import v2_keys_left_out
 from .._core.backup.snapshots import Snapshot, host_retention
 from .._core.state.model import hex_id
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
+from .._core.state.versions import may_have_v2_keys
 from .._operations.archive.directory import lock_directory, remove_orphans
 from .._operations.backup.backups import (
     location_digest,
@@ -32,6 +34,7 @@ from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe
 from .._operations.data.data_dir import inspect_data_dir
+from .._operations.data.raft_files import read_v2_keys
 from .._operations.host.job_status import has_archive_stopped
 from .._operations.restore.rehearsal import rehearse
 from .job import Job, error_text, job_connection
@@ -49,7 +52,9 @@ _DEFAULTS = {
     "data_dir": "",
     "wal_dir": "",
     "archive": None,
+    "accepts_v2_keys": False,
 }
+_V2_CONSENT = "v2_keys in etcd_cluster_accept in the inventory, and run the playbook that scheduled the backup again"
 
 
 class Backup(Job):
@@ -71,7 +76,18 @@ class Backup(Job):
         # The archive has yet to copy the writes since this backup from the increments of the previous one.
         previous_backup = self.previous.get("newest") or {}
         remove_orphans(self.settings["directory"], spared_backup=previous_backup.get("path", ""))
+        self._require_no_v2_keys(snapshot)
         return "{path}: {size} bytes, revision {revision}\n".format(**self.result["newest"])
+
+    def _require_no_v2_keys(self, snapshot: Snapshot) -> None:
+        """Raises Refused if the host's member has v2 keys, unless the user has accepted backups without them."""
+        data_dir = self.settings["data_dir"]
+        if self.settings["accepts_v2_keys"] or not (data_dir and may_have_v2_keys(snapshot.cluster_version)):
+            return
+        keys = read_v2_keys(data_dir, self.settings["wal_dir"])
+        if keys:
+            message = f"the backup was saved, but contains only v3 data, and lacks v2 keys such as {', '.join(keys)}"
+            raise Refused(v2_keys_left_out(message, _V2_CONSENT))
 
     def _apply_retention(self, snapshot: Snapshot) -> None:
         """Deletes the outdated backups beside a new snapshot, unless its restore rehearsal has failed."""

@@ -10,6 +10,7 @@ import typing as t
 from ...module_utils._client.errors import EtcdError
 from ...module_utils._core.backup.snapshots import Retention
 from ...module_utils._core.refusals.advice import render_advice
+from ...module_utils._core.refusals.refusal import V2_KEYS
 from ...module_utils._core.role.data import disposal
 from ...module_utils._core.role.protection import encryption
 from ...module_utils._core.state.versions import may_have_v2_keys
@@ -88,6 +89,8 @@ def _source(step: Step, rehearse_with: str) -> Source:
 
 def store(step: Step, directory: str, source: Source, storage: Storage) -> Data:
     """Takes a snapshot on the step's host, and stores it on the controller. The result may be a failure."""
+    # The role has its own rules for v2 keys, and saves the v3 data in any case.
+    source = {**source, "accept": [*source.get("accept", ()), V2_KEYS]}
 
     def stage(staging: str) -> Data:
         return step.start(Call(etcd_backup.stage_backup, staging=staging, connection=step.connection, **source))[0]

@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from ..._client.errors import EtcdError
 from ..._client.gateway.http_endpoints import lists_v2_keys
 from ..._core.backup.agreement import Sample, Verdict, agreement_warnings, check_current, judge
-from ..._core.backup.snapshot_refusals import no_intact_copy, unusable_path, without_quorum
+from ..._core.backup.snapshot_refusals import no_intact_copy, unusable_path, v2_keys_left_out, without_quorum
 from ..._core.backup.snapshots import Snapshot, snapshot_sources
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster, Member, hex_id
@@ -59,6 +59,7 @@ def take_snapshot(
     idle_timeout: float,
     check_mode: bool,
     test: t.Callable[[Snapshot], None] | None = None,
+    refuses_v2_keys: bool = False,
 ) -> SnapshotResult:
     """Writes a snapshot to `path`, after `test` has passed. Raises Refused, EtcdError.
 
@@ -70,6 +71,8 @@ def take_snapshot(
     sources = snapshot_sources(cluster)
     if isinstance(sources, Refusal):
         raise Refused(sources)
+    if refuses_v2_keys and _has_v2_keys(pool, cluster, sources):
+        raise Refused(v2_keys_left_out("the cluster has v2 keys, but a snapshot contains only v3 data"))
     partial_path = path + PARTIAL_SUFFIX
     try:
         _require_writable(path)
@@ -185,7 +188,7 @@ class _Search:
         if is_stale and os.path.lexists(path):
             path += _STALE_SUFFIX
             require_replaceable(path)
-        warnings = [*self._warnings, _v2_warning(self._pool, self._cluster, self._endpoint(member))]
+        warnings = list(self._warnings)
         if not is_stale:
             warnings += agreement_warnings(member, verdict, len(self._cluster.voters), self._warnings)
         snapshot = verified._replace(
@@ -197,9 +200,7 @@ class _Search:
             is_stale=is_stale,
         )
         damaged = tuple(member.name for member in self._damaged)
-        return SnapshotResult(
-            self._cluster, snapshot, received.seconds, tuple(filter(None, warnings)), damaged, refusal
-        )
+        return SnapshotResult(self._cluster, snapshot, received.seconds, tuple(warnings), damaged, refusal)
 
 
 def _sample(member: Member, snapshot: Snapshot, descriptor: int, earlier: t.Sequence[Sample]) -> Sample:
@@ -211,14 +212,17 @@ def _sample(member: Member, snapshot: Snapshot, descriptor: int, earlier: t.Sequ
     return Sample(member, revision, compacted, digests)
 
 
-def _v2_warning(pool: EndpointPool, cluster: Cluster, endpoint: Endpoint) -> str:
-    """Returns a warning if the cluster has v2 keys, which no snapshot includes, or else an empty string."""
-    # The port may serve only gRPC.
-    with contextlib.suppress(EtcdError):
-        is_old = any(map(may_have_v2_keys, cluster.versions))
-        if is_old and lists_v2_keys(endpoint.url, pool.connection, pool.connection.request_timeout):
-            return "The cluster has v2 keys, which are not in the snapshot. Export them through the v2 API."
-    return ""
+def _has_v2_keys(pool: EndpointPool, cluster: Cluster, members: t.Iterable[Member]) -> bool:
+    """Returns whether one of the members lists v2 keys. Each has its own setting for the v2 API."""
+    if not any(map(may_have_v2_keys, cluster.versions)):
+        return False
+    for member in members:
+        endpoint = t.cast("Endpoint", pool.member(member.member_id))
+        # The port may serve only gRPC.
+        with contextlib.suppress(EtcdError):
+            if lists_v2_keys(endpoint.url, pool.connection, pool.connection.request_timeout):
+                return True
+    return False
 
 
 def _require_writable(path: str) -> None:

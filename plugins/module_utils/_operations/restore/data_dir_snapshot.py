@@ -19,8 +19,10 @@ from dataclasses import replace
 from ..._client.errors import EtcdError
 from ..._core.backup.later_writes import DATABASE, KnownState, later_writes_refusal
 from ..._core.backup.restore_checks import data_in_use
+from ..._core.backup.snapshot_refusals import v2_keys_left_out
 from ..._core.backup.snapshots import Snapshot
 from ..._core.backup.survivors import describe_database_loss, unusable_directory
+from ..._core.refusals.refusal import V2_KEYS
 from ..._core.state.data_directory import DataDirectory, Replay
 from ..._core.state.model import Member, hex_id_or_none
 from ..._formats.bbolt.database import InvalidDatabase
@@ -140,6 +142,9 @@ def _require_source(member: StoppedMember, path: str, may_be_running: bool) -> _
     source = _Source(directory, directory.replay) if directory.replay else None
     if source is None or not (member.database_only or (directory.is_recoverable and source.local_member)):
         raise Refused(unusable_directory(member.data_dir, directory))
+    if directory.v2_keys and V2_KEYS not in member.accept:
+        keys = ", ".join(directory.v2_keys)
+        raise Refused(v2_keys_left_out(f"the member has v2 keys, such as {keys}, but a snapshot contains only v3 data"))
     for destination in (os.path.join(member.data_dir, _WORK_DIRECTORY), path):
         require_disk_space(destination, max_copy_size(source.replay))
     return source

@@ -128,6 +128,22 @@ def test_the_revision_rises_if_the_replaced_data_is_gone(site, lost):
     assert compaction_seen_after(site, seen)
 
 
+def test_every_backup_fails_for_v2_keys_until_they_are_accepted(site):
+    put_v2(site)
+    snapshot = {"endpoints": site.cluster.endpoints, "dest": "/root/v3.db"}
+    play = site.write_play(hosts="n1", tasks=[{"quorum.etcd.etcd_snapshot": snapshot}])
+    assert codes(site.failures(play)) == {"v2_keys"}
+
+    assert codes(site.failures("deploy", backup_schedule="yearly")) == {"job_failed"}
+    site.on_all("ls /var/backups/etcd/*.db")
+    findings = site.failure("check", backup_schedule="yearly")["findings"]
+    assert [finding["code"] for finding in findings if finding["severity"] == "failure"] == ["job_failed"]
+
+    site.play("deploy", backup_schedule="yearly", accept=["v2_keys"])
+    site.play("check", backup_schedule="yearly", accept=["v2_keys"])
+    site.play("deploy", backup_schedule="")
+
+
 @pytest.mark.follows("v2_keys")
 def test_v2_keys_are_lost_only_with_consent(site):
     put_v2(site)

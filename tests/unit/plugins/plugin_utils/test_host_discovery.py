@@ -9,7 +9,12 @@ from unittest import mock
 
 import pytest
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import BACKUP, DEPLOY, MONITOR, STATUS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import (
+    BACKUP,
+    DEPLOY,
+    MONITOR,
+    STATUS,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._host_discovery import HostDiscovery
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS
 

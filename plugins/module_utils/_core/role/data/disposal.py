@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ...backup.snapshot_refusals import v2_keys_left_out
 from ...diagnosis.observation import Copy
 from ...records.disposal import Disposal, StoredData
 from ...refusals import refusal as codes
@@ -250,22 +251,13 @@ def check_v2_key_loss(run: Run, disposal: Disposal) -> t.Iterator[Refusal]:
     """Refuses to discard v2 keys, unless the user has accepted their loss."""
     keys = _lost_v2_keys_text(run, disposal)
     if keys and codes.V2_KEYS not in run.options["accept"]:
-        yield _v2_refusal(f"snapshots contain only v3 data, so this would lose {keys}")
+        yield v2_keys_left_out(f"snapshots contain only v3 data, so this would lose {keys}")
 
 
 def check_v2_backup(run: Run, keys: str) -> t.Iterator[Refusal]:
     """Fails a run whose goal is a backup, if that lacks these v2 keys. A change after a backup has its own check."""
     if run.operation.only_backs_up and codes.V2_KEYS not in run.options["accept"]:
-        yield _v2_refusal(f"the backup was saved, but contains only v3 data, and lacks {keys}")
-
-
-def _v2_refusal(message: str) -> Refusal:
-    step = advise(
-        "Export those that you need from a running member (GET /v2/keys/?recursive=true), which needs no quorum. To "
-        "continue without them, use {}.",
-        terms.accept(codes.V2_KEYS),
-    )
-    return Refusal(codes.V2_KEYS, message, step)
+        yield v2_keys_left_out(f"the backup was saved, but contains only v3 data, and lacks {keys}")
 
 
 def missing_backup_text(run: Run, disposal: Disposal, cause: str) -> str:

@@ -50,6 +50,7 @@ def backup_config(run: Run) -> Data:
         "data_dir": options["data_dir"],
         "wal_dir": run.desired["custom_wal_dir"],
         "archive": archive_status if archive["calendar"] else None,
+        "accepts_v2_keys": codes.V2_KEYS in options["accept"],
     }
 
 

@@ -78,7 +78,7 @@ def fake_commands(monkeypatch, run):
 def fake_cluster(monkeypatch, module):
     """Connects a file of `_functions` to three scripted members, and returns them."""
     cluster = ScriptedCluster(3)
-    # The snapshot of an older version is followed by an HTTP request for v2 keys.
+    # The snapshot of an older version is preceded by an HTTP request for v2 keys.
     cluster.version = "3.6.9"
     monkeypatch.setattr(module, "EndpointPool", lambda connection: ScriptedPool(connection, cluster))
     return cluster

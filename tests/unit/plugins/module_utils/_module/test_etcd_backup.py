@@ -42,7 +42,12 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
     run_task,
     staging_in,
 )
-from tests.unit.plugins.module_utils._module.test_etcd_snapshot import DATABASE, LIVE_REVISION, serve_snapshots
+from tests.unit.plugins.module_utils._module.test_etcd_snapshot import (
+    DATABASE,
+    LIVE_REVISION,
+    list_v2_keys,
+    serve_snapshots,
+)
 from tests.unit.plugins.module_utils._module.test_scheduled_uploads import encrypt
 from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import ScriptedBucket, damage
 from tests.unit.plugins.module_utils._operations.archive.scripted_host import START
@@ -189,6 +194,13 @@ def test_root_gives_the_snapshot_to_the_user_who_fetches_it(tmp_path, monkeypatc
 def test_existing_file_needs_disk_space_on_the_host(tmp_path):
     options = {"dest": tmp_path, "src": SNAPSHOT, "rehearse_with": "/opt/etcd", "staging": staging_in(tmp_path)}
     assert run_on_host(staging_size=HUGE, **options).refusal == "too_little_room"
+
+
+def test_v2_keys_are_left_out_only_with_consent(tmp_path, monkeypatch):
+    list_v2_keys(monkeypatch)
+    assert (back_up(tmp_path)["refusal"]["code"], revisions_in(tmp_path)) == ("v2_keys", [])
+    back_up(tmp_path, accept="v2_keys")
+    assert revisions_in(tmp_path) == [LIVE_REVISION]
 
 
 @pytest.mark.option("offsite_command", "offsite_timeout")

@@ -64,6 +64,14 @@ def test_existing_snapshot_is_replaced_only_with_force(tmp_path, force, revision
     assert revision_in(tmp_path) == revision
 
 
+def test_v2_keys_are_left_out_only_with_consent(tmp_path):
+    disk = Disk(tmp_path / "old/data")
+    disk.put_v2_key()
+    disk.read()
+    assert (run(tmp_path / "old").refusal, (tmp_path / "old/etcd.db").exists()) == ("v2_keys", False)
+    assert run(tmp_path / "old", accept="v2_keys").changed
+
+
 @pytest.mark.option("database_only")
 def test_only_database_only_allows_a_snapshot_without_the_wal(tmp_path):
     shutil.rmtree(tmp_path / "data/member/wal")

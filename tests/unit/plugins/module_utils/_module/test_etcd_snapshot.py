@@ -4,10 +4,15 @@
 """etcd_snapshot, from its options to the files in the directory."""
 
 import gzip
+import itertools
 import os
+from unittest import mock
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import etcd_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot as snapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 
 from tests.support.trees import read_tree, write_tree
@@ -69,6 +74,21 @@ def test_snapshot_is_taken_with_its_record(tmp_path, streams, rehearse_with):
     assert (result.changed, result["rehearsed"]) == (True, bool(rehearse_with))
     assert sorted(os.listdir(tmp_path)) == ["etcd.db", "etcd.db.json"]
     assert (revision_in(tmp_path), streams) == (LIVE_REVISION, [7, 7])
+
+
+def list_v2_keys(monkeypatch):
+    """Makes the scripted cluster an old one, of which only the last member that is asked lists v2 keys."""
+    fake_cluster(monkeypatch, etcd_snapshot).version = "3.5.30"
+    answers = itertools.cycle([EtcdError(errors.NOT_ETCD, "only gRPC"), False, True])
+    monkeypatch.setattr(snapshots, "lists_v2_keys", mock.Mock(side_effect=answers))
+
+
+@pytest.mark.option("accept")
+def test_v2_keys_are_left_out_only_with_consent(tmp_path, monkeypatch):
+    list_v2_keys(monkeypatch)
+    assert (run(tmp_path).refusal, read_tree(tmp_path)) == ("v2_keys", {})
+    assert run(tmp_path, accept="v2_keys").changed
+    assert revision_in(tmp_path) == LIVE_REVISION
 
 
 @pytest.mark.option("force")

@@ -20,6 +20,7 @@ from tests.unit.plugins.module_utils._module.host_tasks import ENDPOINTS, fake_c
 from tests.unit.plugins.module_utils._module.test_etcd_snapshot import serve_snapshots
 from tests.unit.plugins.module_utils._operations.archive.scripted_host import TERM, Lineage, ScriptedHost
 from tests.unit.plugins.module_utils._operations.backup.test_retention import store
+from tests.unit.plugins.module_utils._operations.data.test_offline import Disk
 
 
 def test_why_a_backup_failed_is_in_the_log_also_where_nothing_can_be_written(capsys, tmp_path: Path):
@@ -123,6 +124,20 @@ def test_backups_without_quorum_fail_and_neither_prune_nor_pile_up(tmp_path, mon
 
     assert run_job(tmp_path, monkeypatch) == 0
     assert job_status.read_last_run(str(tmp_path))["error"] is None
+
+
+@pytest.mark.parametrize(("settings", "exit_code"), [({}, 1), ({"accepts_v2_keys": True}, 0)])
+def test_backup_without_the_v2_keys_is_kept_but_fails(tmp_path, monkeypatch, settings, exit_code):
+    disk = Disk(tmp_path / "data")
+    disk.put_v2_key()
+    disk.read()
+    store(tmp_path, 5)
+
+    assert run_job(tmp_path, monkeypatch, data_dir=str(disk.data_dir), keep=1, **settings) == exit_code
+
+    status = job_status.read_last_run(str(tmp_path))
+    assert [backup.path for backup in taken_backups(str(tmp_path))] == [status["newest"]["path"]]
+    assert bool(status["error"]) is bool(exit_code)
 
 
 def test_the_default_retention_survives_a_burst_of_backups(tmp_path, monkeypatch):

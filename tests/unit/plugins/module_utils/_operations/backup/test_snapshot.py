@@ -65,7 +65,6 @@ BAD: dict[str, tuple[Stream, str]] = {
 @pytest.fixture
 def taking(monkeypatch, tmp_path):
     """Takes a snapshot from three members that send `streams`. m3 is compared with m2, and then with the leader m1."""
-    monkeypatch.setattr(snapshot, "lists_v2_keys", lambda *_arguments: False)
 
     def take(
         streams: dict[str, Stream], content: bytes = DATABASE, path: Path = tmp_path / "etcd.db", cluster=None
@@ -85,11 +84,6 @@ def test_follower_is_preferred(taking, tmp_path):
     assert (taken.snapshot.member, taken.snapshot.revision) == ("m2", 5)
     assert (tmp_path / "etcd.db").read_bytes() == DATABASE + hashlib.sha256(DATABASE).digest()
     assert not taken.warnings
-
-
-def test_v2_keys_cause_a_warning(taking, monkeypatch):
-    monkeypatch.setattr(snapshot, "lists_v2_keys", lambda *_arguments: True)
-    assert len(taking({}).warnings) == 1
 
 
 def test_lagging_member_is_skipped(taking, monkeypatch):

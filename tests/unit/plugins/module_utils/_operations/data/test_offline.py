@@ -49,7 +49,7 @@ def store(*members: Member) -> bytes:
     """A snapshot file's v2 store with these members."""
     members_by_id = {}
     for member in members:
-        value = {"Value": json.dumps(described(member))}
+        value = {"Path": f"/0/members/{member.member_id:x}", "Value": json.dumps(described(member))}
         members_by_id[f"{member.member_id:x}"] = {"Children": {"raftAttributes": value, "attributes": value}}
     of_etcd = {"Path": "/0", "Children": {"members": {"Path": "/0/members", "Children": members_by_id}}}
     return json.dumps({"Root": {"Path": "/", "Children": {"0": of_etcd}}}).encode()
@@ -96,6 +96,12 @@ class Disk:
     def snapshot(self, index: int, content: bytes) -> None:
         self.log.snapshot(index)
         (self.snap / f"{1:016x}-{index:016x}.snap").write_bytes(snapshot_file(index, store=content))
+
+    def put_v2_key(self) -> None:
+        """Adds a Raft snapshot that has the v2 key /flannel."""
+        content = json.loads(store(FIRST, SECOND))
+        content["Root"]["Children"]["1"] = {"Path": "/1", "Children": {"flannel": {"Path": "/1/flannel", "Value": "1"}}}
+        self.snapshot(3, json.dumps(content).encode())
 
     def read(self, first: int = 0, counts_keys: bool = False) -> DataDirectory:
         (self.wal / f"{0:016x}-{first:016x}.wal").write_bytes(b"".join(self.log.segments) + bytes(4096))

@@ -36,6 +36,7 @@ def test_backup_gets_retention_encryption_and_upload():
         **connection("h1"),
         "staging": STAGING,
         "stall_timeout": 33,
+        "accept": ["v2_keys"],
         "controller": {
             **DIRECTORY,
             "retention": [3, 14],

@@ -73,7 +73,7 @@ def test_survivor_is_saved_with_its_own_paths(tmp_path, database_only, is_trial,
     )
     assert arguments(step, "etcd_backup", "h3") == {
         "staging": STAGING,
-        "accept": ACCEPT,
+        "accept": [*ACCEPT, "v2_keys"],
         **connection("h3"),
         **data_of("h3"),
         **rehearsal,
