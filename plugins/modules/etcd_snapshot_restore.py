@@ -155,8 +155,8 @@ options:
       - Set it to the age that the snapshot will have when the members start. V(0) keeps all leases.
       - It must be the same for all members, also when an interrupted restore is finished. Otherwise their logs differ,
         and a member may fail to start. It changes neither the IDs nor a member that is already restored.
+      - If not specified, leases below 120 seconds are revoked, and the module refuses if a key has a longer one.
     type: int
-    default: 120
     version_added: 1.0.0
   origin:
     description:
@@ -336,7 +336,6 @@ refusal:
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_snapshot_restore import (
-    MIN_LEASE_TTL,
     REVISIONS_AHEAD,
     restore_member,
 )
@@ -363,7 +362,7 @@ def main() -> None:
             "min_revision": {"type": "int", "default": 0},
             "min_raft_index": {"type": "int", "default": 0},
             "accept": {"type": "list", "elements": "str", "choices": ["later_writes_exist"], "default": []},
-            "min_lease_ttl": {"type": "int", "default": MIN_LEASE_TTL},
+            "min_lease_ttl": {"type": "int"},
             "origin": {
                 "type": "dict",
                 "options": {

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import functools
 import os
+import time
 import typing as t
 
 from .._client.auth.password_file import root_login
-from .._core.backup import restore_password
-from .._core.backup.leases import RESTORE_SECONDS
+from .._core.backup import leases, restore_password
 from .._core.backup.origin import Origin, replaced_by_snapshot
 from .._core.backup.restore_checks import check_revision_bump, check_snapshot_version, check_unique_addresses
 from .._core.backup.snapshots import Snapshot
@@ -38,7 +38,6 @@ from .identity_options import peer_urls_of
 from .results import Outcome
 
 REVISIONS_AHEAD = BUMP
-MIN_LEASE_TTL = RESTORE_SECONDS
 # etcd's metrics show the index as a floating-point number, which must stay exact.
 _MAX_RAFT_INDEX = 2**52
 _UNVERIFIED_PASSWORD_WARNING = (
@@ -94,7 +93,9 @@ class _Plan(t.NamedTuple):
 
     member: NewMember
     password_match: str
+    # The numbers of keys whose leases are revoked, and whose leases are kept.
     revoked_keys: int
+    leased_keys: int
 
 
 def restore_member(
@@ -114,7 +115,7 @@ def restore_member(
     bump_revision: int = REVISIONS_AHEAD,
     min_revision: int = 0,
     min_raft_index: int = 0,
-    min_lease_ttl: int = MIN_LEASE_TTL,
+    min_lease_ttl: int | None = None,
     origin: GivenOrigin | None = None,
     accept: t.Sequence[str] = (),
     root_password: str = "",
@@ -134,7 +135,7 @@ def restore_member(
         bump_revision,
         min_revision,
         min_raft_index,
-        min_lease_ttl,
+        leases.RESTORE_SECONDS if min_lease_ttl is None else min_lease_ttl,
         origin or {},
     )
     _require_valid(goal)
@@ -148,6 +149,8 @@ def restore_member(
             plan = _plan_member(snapshot, opened, goal, passwords)
             request = RestoreRequest(plan.member, layout, replace, rehearse_with)
             is_restored = request.is_restored_in(inspect_data_dir(layout.data_dir, layout.wal_dir))
+            if min_lease_ttl is None and plan.leased_keys and not is_restored:
+                raise Refused(_undecided_leases(opened, plan.leased_keys))
             if not (is_restored or codes.LATER_WRITES_EXIST in accept):
                 require_latest(os.path.abspath(snapshot), opened, layout.data_dir)
             operation = stage if state == "staged" else restore
@@ -187,7 +190,7 @@ def _plan_member(path: str, snapshot: Snapshot, goal: _Goal, passwords: _Passwor
     root_hash = _new_root_hash(passwords, password_match, snapshot_root_hash, cluster.cluster_id)
     with open_database(snapshot.path) as (read_at, _size, _in_use):
         content = read_content(read_at)
-        revoked = sorted(lease for lease in read_leases(read_at) if lease.ttl < goal.min_lease_ttl)
+        revoked, leased_keys = _revocations(read_leases(read_at), goal.min_lease_ttl)
     member = NewMember(
         snapshot,
         goal.name,
@@ -197,7 +200,24 @@ def _plan_member(path: str, snapshot: Snapshot, goal: _Goal, passwords: _Passwor
         origin=_origin(goal, snapshot, content, revoked)._replace(cluster_id=hex_id(cluster.cluster_id)),
         revoked_leases=tuple(lease.lease_id for lease in revoked),
     )
-    return _Plan(member, password_match, sum(lease.key_count for lease in revoked))
+    return _Plan(member, password_match, sum(lease.key_count for lease in revoked), leased_keys)
+
+
+def _revocations(stored: t.Iterable[Lease], min_ttl: int) -> tuple[list[Lease], int]:
+    """Returns the leases to revoke, the shortest first, and the number of keys that the other leases have."""
+    revoked = []
+    leased_keys = 0
+    for lease in stored:
+        if lease.ttl < min_ttl:
+            revoked.append(lease)
+        else:
+            leased_keys += lease.key_count
+    return sorted(revoked), leased_keys
+
+
+def _undecided_leases(snapshot: Snapshot, key_count: int) -> Refusal:
+    current_at = leases.snapshot_time(snapshot.taken_at, snapshot.is_stale)
+    return leases.undecided_leases(key_count, leases.min_lease_ttl(current_at, time.time(), snapshot.size))
 
 
 def _origin(goal: _Goal, snapshot: Snapshot, content: DatabaseContent, revoked: list[Lease]) -> Origin:

@@ -297,11 +297,13 @@ def test_snapshot_is_taken_again(cluster, tmp_path):
 
 
 @follows("data_in_use", "stale_data", "snapshot_too_large", "revision_too_large", "rehearsal_failed", "too_little_room")
+@follows("leases_may_be_expired")
 @pytest.mark.expensive
 @pytest.mark.etcd(size=1)
 def test_restore_is_corrected_option_by_option(cluster, tmp_path, monkeypatch):
     (member,) = cluster.members
     cluster.put("key", "saved")
+    cluster.etcdctl("put", "lock", "held", "--lease", cluster.etcdctl("lease", "grant", "600").split()[1])
     archive = tmp_path / "etcd.db.gz"
     archive.write_bytes(gzip.compress(save(cluster, tmp_path / "etcd.db").read_bytes()))
     cluster.put("key", "later")
@@ -321,6 +323,7 @@ def test_restore_is_corrected_option_by_option(cluster, tmp_path, monkeypatch):
         "too_little_room": ("Free disk space", monkeypatch.undo),
         "snapshot_too_large": ("raise max_size", lambda: given.update(max_size="1GiB")),
         "revision_too_large": ("smaller bump_revision", lambda: given.update(bump_revision=1000)),
+        "leases_may_be_expired": ("min_lease_ttl: 9000000001", lambda: given.update(min_lease_ttl=9000000001)),
         "stale_data": ("replace", lambda: given.update(replace=True)),
         "data_in_use": ("Stop", member.stop),
         "rehearsal_failed": ("binary", lambda: given.update(rehearse_with=str(releases.find(cluster.version).etcd))),
@@ -332,7 +335,7 @@ def test_restore_is_corrected_option_by_option(cluster, tmp_path, monkeypatch):
         remedy()
     assert remedies == {}
     member.restart()
-    assert cluster.get("key") == "saved"
+    assert (cluster.get("key"), cluster.get("lock")) == ("saved", None)
 
 
 @follows("learner_not_ready", "server_error")

@@ -14,6 +14,7 @@ import typing as t
 
 from ..output.lines import wrap
 from ..records.snapshots import LeaseGroup
+from ..refusals.refusal import LEASES_MAY_BE_EXPIRED, Refusal
 from ..state.sizes import SLOWEST_BYTES_PER_SECOND
 from ..state.times import unix_time
 
@@ -43,6 +44,23 @@ def min_lease_ttl(current_at: float, now: float, size: int) -> int:
     # A time in the future shows that a clock is wrong by at least that much.
     age = abs(now - current_at)
     return math.ceil(age + RESTORE_SECONDS + size / SLOWEST_BYTES_PER_SECOND)
+
+
+def undecided_leases(key_count: int, min_ttl: int) -> Refusal:
+    """Returns the refusal to restore keys whose leases may have expired. `min_ttl` follows from the data's age.
+
+    A host must not apply that limit by itself: with another clock, another host would revoke other leases.
+    """
+    if min_ttl == ABOVE_EVERY_TTL:
+        effect = "which revokes all leases, because the snapshot's age is unknown"
+    else:
+        effect = "which covers the snapshot's age"
+    return Refusal(
+        LEASES_MAY_BE_EXPIRED,
+        f"min_lease_ttl is not set, and the leases of {key_count} of the snapshot's keys have a TTL of at least "
+        f"{RESTORE_SECONDS} s, so an expired lock could return to its holder",
+        f"Give all members the same value: min_lease_ttl: {min_ttl}, {effect}, or 0 to keep all leases.",
+    )
 
 
 def plan_text(groups: t.Iterable[LeaseGroup], min_ttl: int) -> str:

@@ -3,8 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The leases that etcd_snapshot_restore revokes, and the origin that it records."""
 
+import re
 import shutil
 import struct
+import time
 from pathlib import Path
 
 import pytest
@@ -76,7 +78,7 @@ def revoked_in(root):
     [
         ({"min_lease_ttl": 0}, [], 0, (0, 0)),
         ({"min_lease_ttl": 60}, [4], 0, (31, 0)),
-        ({}, [4, 2, 5], 3, (120, 2)),
+        ({"min_lease_ttl": 120}, [4, 2, 5], 3, (120, 2)),
         ({"min_lease_ttl": 10**10, "min_raft_index": 5000}, [4, 2, 5, 3, 1], 5, (3601, 4)),
     ],
 )
@@ -85,6 +87,31 @@ def test_short_leases_are_revoked_the_shortest_first(tmp_path, leased, options, 
     assert revoked_in(tmp_path) == revoked
     origin = origin_in(tmp_path)
     assert (origin.min_lease_ttl, origin.revoking_revisions) == recorded
+
+
+@pytest.mark.parametrize("state", ["staged", "restored"])
+def test_keys_with_long_leases_need_a_limit(tmp_path, leased, state):
+    assert restore(tmp_path, snapshot=leased, state=state).refusal == "leases_may_be_expired"
+    assert not (tmp_path / "data").exists()
+
+
+def test_advised_limit_covers_the_age_of_the_snapshot(tmp_path, leased):
+    dated = leased.rename(tmp_path / time.strftime("%Y-%m-%dT%H-%M-%SZ.db", time.gmtime(time.time() - 600)))
+    (limit,) = re.findall(r"min_lease_ttl: (\d+)", restore(tmp_path, snapshot=dated)["refusal"]["next_step"])
+    restore(tmp_path, snapshot=dated, min_lease_ttl=limit)
+    assert revoked_in(tmp_path) == [4, 2, 5, 3]
+
+
+def test_restored_member_needs_no_limit(tmp_path, leased):
+    restore(tmp_path, snapshot=leased, min_lease_ttl=200)
+    assert restore(tmp_path, snapshot=leased)["changed"] is False
+
+
+def test_short_leases_need_no_limit(tmp_path, monkeypatch):
+    monkeypatch.delitem(LEASE_OF_KEY, b"event")
+    monkeypatch.delitem(LEASE_OF_KEY, b"session")
+    restore(tmp_path, snapshot=with_leases(tmp_path / "short.db", DATABASE))
+    assert revoked_in(tmp_path) == [4, 2, 5]
 
 
 @pytest.mark.parametrize(
@@ -102,14 +129,14 @@ def test_staged_data_is_used_only_with_the_same_revocations_and_origin(tmp_path,
 
 def test_all_members_get_the_same_database(tmp_path, leased):
     for name in ("n1", "n2"):
-        restore(tmp_path / name, snapshot=leased, name=name)
+        restore(tmp_path / name, snapshot=leased, name=name, min_lease_ttl=120)
     assert len({(tmp_path / name / "data/member/snap/db").read_bytes() for name in ("n1", "n2")}) == 1
 
 
 @pytest.mark.parametrize(("applied", "code"), [(3, "root_password_unknown"), (4, None)])
 def test_revocations_do_not_count_as_use_of_the_password(tmp_path, protected, applied, code):  # noqa: F811
     snapshot = with_leases(tmp_path / "leased.db", protected.read_bytes()[: -writer.CHECKSUM_BYTES])
-    restore(tmp_path, snapshot=snapshot, min_raft_index=100)
+    restore(tmp_path, snapshot=snapshot, min_raft_index=100, min_lease_ttl=120)
     with edit_database(str(tmp_path / "data/member/snap/db")) as database:
         database.replace(b"meta", {**database.values(b"meta"), b"consistent_index": struct.pack(">Q", 100 + applied)})
     options = {"root_password": NEW_PASSWORD, "reset_root_password": True, "min_raft_index": 100}
