@@ -23,6 +23,7 @@ removed_features:
   - The role's internal modules, filters and lookups, except ``role_options``, ``role_step`` and ``role_value``. They include ``etcd_host_info``, ``etcd_served_certificate``, ``etcd_ca_info``, ``member_certificates`` and ``pem``.
   - status_table, cluster_findings - the options ``hosts`` and ``handshakes``, and positional arguments.
 security_fixes:
+  - etcd_backup - an empty list of recipients, which a template can yield, does not turn encryption off. Add the option ``allow_plaintext``.
   - The error for an invalid off-site command does not show its arguments.
 bugfixes:
   - restore - refuse the target ``end`` if no WAL can be read, instead of taking the backup for the latest state.

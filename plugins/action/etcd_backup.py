@@ -29,6 +29,7 @@ CONTROLLER_OPTIONS = {
     "max_size": {"context": {"form": "size"}},
     "skip_hash_check": {"type": "bool"},
     "offsite_timeout": {"type": "float"},
+    "allow_plaintext": {"type": "bool"},
 }
 _ONLY_ON_CONTROLLER: t.Mapping[str, converters.Converter] = {
     "offsite_command": offsite_command.convert,
@@ -72,7 +73,7 @@ class ActionModule(Action):
             return backups.rehearse(arguments["src"], run_on_host, run_on_host, *limits)
         storage = Storage(
             recipients=arguments["recipients"],
-            allows_plaintext=converters.is_literal_empty_list(self._task.args.get("recipients")),
+            allows_plaintext=arguments.get("allow_plaintext", False),
             retention=Retention(arguments.get("keep"), arguments.get("keep_days")),
             offsite_command=arguments["offsite_command"],
             offsite_timeout=arguments.get("offsite_timeout", 0),

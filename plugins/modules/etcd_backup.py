@@ -105,7 +105,7 @@ options:
       - A command and its arguments to run on the controller after the backup has been verified. No shell is used.
       - In each argument, V({path}) and V({name}) are replaced with the backup's path and file name. The command must
         have V({path}), and upload only that file.
-      - It needs O(recipients), or a literal V([]) there to upload plaintext.
+      - It needs O(recipients) or O(allow_plaintext).
       - If the command fails, the task fails, but the backup is kept.
     type: list
     elements: str
@@ -121,12 +121,17 @@ options:
         C(.db.age), and RV(snapshot) has the size and the checksum of that file.
       - Each item is an age or SSH public key, or the content of a recipients file. The task fails unless age can
         encrypt for every key. Post-quantum keys need age 1.3 or newer, and cannot be combined with other keys.
-      - With O(offsite_command), or if the cluster's newest backup in O(dest) is encrypted, only V([]) gives a
-        plain backup. A blank or omitted option is then refused.
       - The plaintext is only in Ansible's local temporary directory. If the encryption fails, no backup is saved.
     type: list
     elements: str
     version_added: 0.4.0
+  allow_plaintext:
+    description:
+      - Whether to take a plain backup without O(recipients), although O(offsite_command) is set, or the cluster's
+        newest backup in O(dest) is encrypted. Otherwise the task refuses, because a lookup may have lost the keys.
+    type: bool
+    default: false
+    version_added: 1.0.0
   identity:
     description:
       - Path to a file on the controller with age identities, or SSH private keys without a passphrase. It may be
@@ -386,6 +391,7 @@ def main() -> None:
             "offsite_command": {"type": "list", "elements": "str", **VERBATIM},
             "offsite_timeout": {"type": "float", "default": 0.0},
             "recipients": {"type": "list", "elements": "str"},
+            "allow_plaintext": {"type": "bool", "default": False},
             "identity": {"type": "path"},
             "data_dir": {"type": "path", **KEEP_EMPTY},
             "wal_dir": {"type": "path"},

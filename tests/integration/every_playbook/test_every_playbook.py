@@ -170,7 +170,11 @@ def test_modules_in_a_play(site, tmp_path):
         "username": "root",
         "password": "{{ etcd_cluster_root_password }}",
     }
-    backup = {"dest": str(tmp_path), "offsite_command": "{{ etcd_cluster_backup_offsite_command }}", "recipients": []}
+    backup = {
+        "dest": str(tmp_path),
+        "offsite_command": "{{ etcd_cluster_backup_offsite_command }}",
+        "allow_plaintext": True,
+    }
     tasks = [
         {"name": "user", "quorum.etcd.etcd_user": {**connection, "name": "reports", "user_password": password}},
         {"name": "backup", "quorum.etcd.etcd_backup": {**connection, **backup}},

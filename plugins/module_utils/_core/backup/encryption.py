@@ -26,6 +26,8 @@ _LONG_KEY = re.compile(r"(\S{68})\S+")
 _POST_QUANTUM = ("age1pq1", "age1tagpq1", "AGE-SECRET-KEY-PQ-")
 _POST_QUANTUM_SINCE = (1, 3)
 _UPGRADE = "Replace age on {} with version 1.3 or newer from https://age-encryption.org"
+# A module cannot tell a literal [] from the result of a template.
+_NO_KEYS = Advice("set allow_plaintext: true", "to a literal []")
 _CLASSIC_KEY = "age-keygen makes a classic key; from version 1.4, add -pq=false."
 
 
@@ -83,7 +85,7 @@ def plain_upload(subject: str) -> Refusal:
     return Refusal(
         codes.RECIPIENTS_MISSING,
         f"the recipients are blank or not set, so {subject} would upload all of the cluster's data in plaintext",
-        advise("Set {} to public keys from age-keygen, or to a literal [] for plaintext.", terms.option("recipients")),
+        advise("Set {} to public keys from age-keygen, or {} for plaintext.", terms.option("recipients"), _NO_KEYS),
     )
 
 
@@ -100,7 +102,7 @@ def check_plain_backup(backups: t.Sequence[ListedBackup], snapshot: SnapshotData
     return Refusal(
         codes.RECIPIENTS_MISSING,
         f"the recipients are blank or not set, but the newest backup, {relevant[0]['path']}, is encrypted",
-        advise("Set {} to the public keys, or to [] for a plain backup.", terms.option("recipients")),
+        advise("Set {} to the public keys, or {} for a plain backup.", terms.option("recipients"), _NO_KEYS),
     )
 
 

@@ -66,34 +66,24 @@ def test_plain_and_encrypted_backups_expire_without_the_key_and_age_alone_decryp
 
 
 @pytest.mark.etcd(size=1)
-def test_only_an_empty_list_uploads_plaintext_and_git_stages_no_backup(etcd_cluster, tmp_path):
+def test_plaintext_is_uploaded_only_on_request_and_git_stages_no_backup(etcd_cluster, tmp_path):
     checkout, bucket, module = make_checkout(tmp_path / "checkout"), tmp_path / "bucket", "quorum.etcd.etcd_backup"
     bucket.mkdir()
     upload = ["cp", "{path}", str(bucket)]
     common = {"endpoints": etcd_cluster.endpoints, "dest": str(checkout / "backups"), "offsite_command": upload}
-    plain = {module: {"recipients": []}}
-    template = {"recipients": "{{ keys | default('') }}"}
     refused = [
         {module: common},
-        {module: {**common, **template}},
-        {module: {**common, **template}, "module_defaults": plain},
-        {module: common, "module_defaults": {module: template}},
+        {module: {**common, "recipients": "{{ keys | default('') }}"}},
+        {module: {**common, "recipients": "{{ query('fileglob', 'keys/*.pub') }}"}},
     ]
-    text_options = {"endpoints": etcd_cluster.endpoints, "offsite_command": upload, "recipients": []}
-    text = " ".join(f"{name}='{json.dumps(value)}'" for name, value in text_options.items())
-    chosen = [
-        {module: {**common, "recipients": []}},
-        {module: f"{text} dest={checkout}/backups"},
-        {"block": [{module: common}], "module_defaults": plain},
-    ]
-    start = {"hosts": "localhost", "gather_facts": False, "ignore_errors": True}
-    plays = [{**start, "tasks": refused + chosen}, {**start, "module_defaults": plain, "tasks": [{module: common}]}]
-    (tmp_path / "play.yml").write_text(json.dumps(plays))
+    chosen = {module: {**common, "allow_plaintext": True}}
+    play = {"hosts": "localhost", "gather_facts": False, "ignore_errors": True, "tasks": [*refused, chosen]}
+    (tmp_path / "play.yml").write_text(json.dumps([play]))
 
     codes = [code_of(task.result) for task in run([str(tmp_path / "play.yml")], tmp_path)]
 
-    assert codes == ["recipients_missing"] * 4 + [None] * 4
-    assert (len(list(bucket.iterdir())), staged_files(checkout)) == (4, [])
+    assert codes == ["recipients_missing"] * 3 + [None]
+    assert (len(list(bucket.iterdir())), staged_files(checkout)) == (1, [])
 
 
 @pytest.mark.follows("encryption_failed", "identity_unusable")
@@ -123,14 +113,14 @@ def test_bad_keys_and_files_are_refused(etcd_cluster, backups, tmp_path):
 
 
 @pytest.mark.etcd(size=1)
-def test_only_an_empty_list_of_recipients_ends_encryption(backups, tmp_path):
+def test_lost_recipients_do_not_end_encryption(backups, tmp_path):
     key = new_key(tmp_path / "identity")
-    lost = [{}, *({"recipients": value} for value in ("", None, [""], "# no key", False))]
+    lost = [{}, *({"recipients": value} for value in ([], "", None, [""], "# no key", False))]
     before, _encrypted, *refused, after = backups(
-        {"recipients": ""}, {"recipients": [key.recipient]}, *lost, {"recipients": []}
+        {"recipients": ""}, {"recipients": [key.recipient]}, *lost, {"allow_plaintext": True}
     )
     assert [result.get("failed") for result in refused] == [True] * len(lost)
-    assert {code_of(result) for result in refused[:3]} == {"recipients_missing"}
+    assert {code_of(result) for result in refused[:4]} == {"recipients_missing"}
     assert set(map(str, tmp_path.glob("backups/*.db"))) == {before["snapshot"]["path"], after["snapshot"]["path"]}
 
 

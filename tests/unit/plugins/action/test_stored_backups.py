@@ -37,7 +37,7 @@ def back_up(tmp_path, monkeypatch):
             return SimpleNamespace(json={**taken, **(on_host or {})})
 
         command = ["cp", "{path}", tmp_path / "remote"]
-        given = {"dest": tmp_path / "local", "recipients": [], "offsite_command": command, **options}
+        given = {"dest": tmp_path / "local", "allow_plaintext": True, "offsite_command": command, **options}
         return fake_action(etcd_backup.ActionModule, stage, given, check_mode, staging_in(tmp_path).parent).execute({})
 
     return run
@@ -71,9 +71,9 @@ def test_retention_applies_only_after_a_usable_backup(tmp_path, back_up, options
     assert os.path.exists(old.path) is is_kept
 
 
-@pytest.mark.parametrize("options", [{"recipients": None}, {"recipients": ""}])
+@pytest.mark.parametrize("options", [{"recipients": None}, {"recipients": ""}, {"recipients": []}])
 def test_lost_recipients_store_nothing_after_an_encrypted_backup(tmp_path, back_up, options):
     back_up(recipients=RECIPIENTS)
     before = read_tree(tmp_path)
-    result = back_up(offsite_command=[], **options)
+    result = back_up(offsite_command=[], allow_plaintext=False, **options)
     assert (result["refusal"]["code"], read_tree(tmp_path)) == ("recipients_missing", before)

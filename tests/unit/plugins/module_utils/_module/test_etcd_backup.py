@@ -203,17 +203,17 @@ def test_v2_keys_are_left_out_only_with_consent(tmp_path, monkeypatch):
     assert revisions_in(tmp_path) == [LIVE_REVISION]
 
 
-@pytest.mark.option("offsite_command", "offsite_timeout")
+@pytest.mark.option("offsite_command", "offsite_timeout", "allow_plaintext")
 @pytest.mark.parametrize("problem", [None, "it has failed"])
 def test_stored_backup_is_copied_off_site(tmp_path, monkeypatch, problem):
     commands = fake_function(monkeypatch, offsite, "run_user_command", problem)
-    result = back_up(tmp_path, offsite_command=["upload", "{path}"], offsite_timeout=9, recipients=[])
+    result = back_up(tmp_path, offsite_command=["upload", "{path}"], offsite_timeout=9, allow_plaintext=True)
     assert [(call.arguments, call.seconds) for call in commands] == [(["upload", result["snapshot"]["path"]], 9)]
     assert (result.get("failed", False), revisions_in(tmp_path)) == (bool(problem), [LIVE_REVISION])
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-@pytest.mark.parametrize("options", [{}, {"recipients": None}, {"recipients": ""}])
+@pytest.mark.parametrize("options", [{}, {"recipients": None}, {"recipients": ""}, {"recipients": []}])
 def test_upload_needs_recipients_or_the_choice_of_plaintext(tmp_path, options, check_mode):
     result = back_up(tmp_path, check_mode, offsite_command=["cp", "{path}", tmp_path / "backups/up"], **options)
     assert (result["refusal"]["code"], read_tree(tmp_path / "backups")) == ("recipients_missing", {})
@@ -221,7 +221,7 @@ def test_upload_needs_recipients_or_the_choice_of_plaintext(tmp_path, options, c
 
 @pytest.mark.parametrize("source", ["{directory}", "/srv/backups"])
 def test_command_for_a_directory_is_refused(tmp_path, source):
-    result = back_up(tmp_path, offsite_command=["rclone", "sync", source, "offsite:"], recipients=[])
+    result = back_up(tmp_path, offsite_command=["rclone", "sync", source, "offsite:"], allow_plaintext=True)
     assert (result["failed"], '"copy", "{path}"' in result["msg"], read_tree(tmp_path / "backups")) == (True, True, {})
 
 
