@@ -185,7 +185,7 @@ class Options(Variables, HostFacts):
     role_id: str
     # Another tool's instance that the run operates or replaces.
     instance: InstanceData
-    # In a diagnosis, the `msg` and any `refusal` of a discovery that has failed. The options then lack the host's facts.
+    # In a diagnosis, the `msg` and any `refusal` of a failed discovery. The options then lack the host's facts.
     discovery_failure: Data
     # Whether etcd_cluster_accept is an extra variable, and so was given for this run.
     accept_is_extra: bool

@@ -16,8 +16,6 @@ from ...backup.snapshot_refusals import v2_keys_left_out
 from ...diagnosis.observation import Copy
 from ...records.disposal import Disposal, StoredData
 from ...refusals import refusal as codes
-from ...refusals import terms
-from ...refusals.advice import advise
 from ...refusals.refusal import Refusal
 from ...state.hosts import DATA
 from ...state.sizes import size_text
