@@ -8,4 +8,10 @@
 - name: Show nothing
   quorum.etcd.show: {}  # noqa: args[module]
   register: refused
-  failed_when: "'text' not in refused.msg | default('')"
+  ignore_errors: true
+
+- name: Require the error to name the option
+  ansible.builtin.assert:
+    that:
+      - refused is failed
+      - "'text' in refused.msg"
