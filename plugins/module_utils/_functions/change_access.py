@@ -61,11 +61,8 @@ def require_lease(unit: str, run_id: str) -> None:
 
     The run that started this call may have been killed while it waited, and another may have taken over.
     """
-    try:
-        refusal = lease_file.update_lease(
-            lease_file.DIRECTORY, unit, lambda lease, _now: check_still_held(lease, run_id), check=True
-        )
-    except lease_file.LeaseProblem as problem:
-        raise Failed(f"{problem}.") from problem
+    refusal = lease_file.update_lease(
+        lease_file.DIRECTORY, unit, lambda lease, _now: check_still_held(lease, run_id), check=True
+    )
     if isinstance(refusal, Refusal):
         raise Refused(refusal)

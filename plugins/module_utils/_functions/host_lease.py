@@ -70,8 +70,8 @@ def release(
     result = _flush_paths(flush) if flush and not check_mode else LeaseResult()
     try:
         decision, previous = _update(directory, name, lambda lease, _now: run_lease.release(lease, run), check_mode)
-    except Failed as failure:
-        return {**result, "failed": True, "msg": str(failure)}
+    except LeaseProblem as problem:
+        return {**result, **_lease_result(problem.refusal, None, directory)}
     if isinstance(decision, Refusal):
         # There is nothing to release, and a failed cleanup would hide the result of the run.
         return {**result, "holder": None, "warnings": [*result.get("warnings", ()), warning_text(decision)]}
@@ -81,7 +81,7 @@ def release(
 def _update(
     directory: str, name: str, decide: t.Callable[[Lease | None, Instant], Decision], check: bool
 ) -> tuple[Decision, Holder | None]:
-    """Stores the lease that `decide` returns. Returns that decision, and the previous holder. Raises Failed."""
+    """Stores the lease that `decide` returns. Returns that decision, and the previous holder. Raises LeaseProblem."""
     # The name comes from the inventory, and becomes a file name.
     if not re.fullmatch(r"[A-Za-z0-9_@:][A-Za-z0-9_@:.\\-]*", name):
         raise Failed(f"{name!r} is not a valid unit name. Use the name of the systemd unit, such as etcd.")
@@ -92,10 +92,7 @@ def _update(
             holders.append(current.holder)
         return decide(current, now)
 
-    try:
-        decision = update_lease(directory, name, note_and_decide, check)
-    except LeaseProblem as problem:
-        raise Failed(f"{problem}.") from problem
+    decision = update_lease(directory, name, note_and_decide, check)
     return decision, holders[0] if holders else None
 
 

@@ -18,7 +18,7 @@ import time
 import typing as t
 
 from ..._core.deploy.run_lease import Instant, Lease, lease_from_dict, lease_to_dict
-from ..._core.refusals.refusal import Refusal
+from ..._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ..._formats.bounded import LimitExceeded, read_bytes
 from ..cluster.exceptions import Refused
 from ..host.stored_format import StoredFormat
@@ -39,8 +39,11 @@ _FORMAT = StoredFormat(
 Decision = t.Union[Lease, Refusal, None]
 
 
-class LeaseProblem(Exception):
-    """The lease file cannot be used. The message gives the cause and the next step."""
+class LeaseProblem(Refused):
+    """The lease file cannot be accessed, so it is unknown who holds the lease."""
+
+    def __init__(self, message: str, remedy: str) -> None:
+        super().__init__(Refusal(PATH_UNUSABLE, message, f"{remedy}, then run this again."))
 
 
 def now() -> Instant:
@@ -65,13 +68,13 @@ def update_lease(
             if isinstance(decision, Lease) and not check:
                 _write_lease(dir_fd, name, decision)
             return decision
+    except LeaseProblem:
+        raise
     except Refused as refused:
         return refused.refusal
     except OSError as error:
         reason = os.strerror(error.errno or errno.EIO)
-        raise LeaseProblem(
-            f"cannot access the lease in {directory}: {reason}. Correct that, then run this again"
-        ) from error
+        raise LeaseProblem(f"cannot access the lease in {directory}: {reason}", "Correct that") from error
 
 
 @contextlib.contextmanager
@@ -93,14 +96,15 @@ def _open_private_directory(directory: str) -> int:
         dir_fd = os.open(directory, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC)
     except OSError as error:
         if error.errno in (errno.ELOOP, errno.ENOTDIR):
-            raise LeaseProblem(f"{directory} is not a directory. Remove it, then run this again") from error
+            raise LeaseProblem(f"{directory} is not a directory", "Remove it") from error
         raise
     dir_stat = os.fstat(dir_fd)
     if dir_stat.st_uid != os.geteuid() or dir_stat.st_mode & (stat.S_IWGRP | stat.S_IWOTH):
         os.close(dir_fd)
         raise LeaseProblem(
             f"{directory} is writable by other users (owner {dir_stat.st_uid}, "
-            f"mode {stat.S_IMODE(dir_stat.st_mode):04o}). Remove it, then run this again"
+            f"mode {stat.S_IMODE(dir_stat.st_mode):04o})",
+            "Remove it",
         )
     return dir_fd
 
@@ -114,8 +118,7 @@ def _lock(dir_fd: int, directory: str) -> None:
         except BlockingIOError:
             if time.monotonic() >= deadline:
                 raise LeaseProblem(
-                    f"another process has locked {directory} for {LOCK_TIMEOUT:.0f} s. Identify it with fuser, "
-                    "then run this again"
+                    f"another process has locked {directory} for {LOCK_TIMEOUT:.0f} s", "Identify it with fuser"
                 ) from None
             time.sleep(_POLL_SECONDS)
 

@@ -112,8 +112,8 @@ def symlinked_file(directory: Path, elsewhere: Path) -> None:
 @pytest.mark.parametrize(
     ("prepare", "expected"),
     [
-        (symlinked_directory, "is not a directory. Remove it"),
-        (file_as_directory, "is not a directory. Remove it"),
+        (symlinked_directory, "is not a directory"),
+        (file_as_directory, "is not a directory"),
         (world_writable_directory, "writable by other users"),
         (symlinked_file, "Too many levels of symbolic links"),
     ],
@@ -123,6 +123,7 @@ def test_unsafe_path_is_rejected_and_unchanged(tmp_path, prepare, expected):
     before = {path: path.read_text() if path.is_file() else "" for path in sorted(tmp_path.rglob("*"))}
     with pytest.raises(LeaseProblem) as caught:
         taken_by(tmp_path / "leases", ME)
+    assert caught.value.refusal.code == "path_unusable"
     assert expected in str(caught.value)
     assert str(tmp_path / "leases") in str(caught.value)
     assert {path: path.read_text() if path.is_file() else "" for path in sorted(tmp_path.rglob("*"))} == before
@@ -145,7 +146,7 @@ def test_a_directory_of_another_user_is_refused(tmp_path, monkeypatch):
 
 
 def test_a_directory_without_its_parent_is_refused(tmp_path):
-    with pytest.raises(LeaseProblem, match=r"No such file or directory[.] Correct that"):
+    with pytest.raises(LeaseProblem, match="No such file or directory"):
         taken_by(tmp_path / "missing" / "leases", ME)
 
 
