@@ -9,13 +9,14 @@ import typing as t
 
 from ...keys.bursts import NEAR
 from ...keys.kubernetes.collector import PREPARATION
+from ...keys.patterns import EXCEPT
 from ...keys.restore import count_text, describe_key_count
 from ...options.variables import PREFIX
 from ...output.lines import table, wrap
 from ...records.keys import DeletionData, HiddenData, SearchData
-from ...refusals.refusal import KEYS_DIFFER
+from ...refusals.refusal import KEYS_DIFFER, UNMATCHED_PATTERN
 from ..run.state import Run
-from .key_commands import accepted_codes, omitted_lines, restore_command, source_file
+from .key_commands import omitted_lines, restore_command, source_file
 
 USE_OLDER_BACKUP = "For an earlier one, use an older backup."
 _PATTERNS_IN_ROW = 3
@@ -117,7 +118,7 @@ def _group_lines(run: Run, scope: Scope, search: SearchData) -> t.Iterator[str]:
         for note in _group_caveats(scope, group, groups):
             yield from wrap(note, "    # ", "    # ")
         if group["until"] is not None:
-            variables = {"accept": accepted_codes(group["patterns"]), scope.variable: group["until"]}
+            variables = {"accept": _accepted_codes(group["patterns"]), scope.variable: group["until"]}
             yield f"    {restore_command(run, scope.source, group['patterns'], variables)}"
 
 
@@ -140,7 +141,7 @@ def _group_caveats(scope: Scope, group: DeletionData, groups: t.Sequence[Deletio
     if scope.compacted and group["until"] < min(scope.compacted + NEAR, group["last_index"] - 1):
         yield "The history begins just before this series. Any keys that it had deleted by then need a backup."
     if group["pending"]["count"]:
-        accepted = accepted_codes(group["patterns"], [KEYS_DIFFER])
+        accepted = _accepted_codes(group["patterns"], [KEYS_DIFFER])
         yield (
             f"Marked for deletion, and waiting for finalizers: {describe_key_count(group['pending'])}. To rescue such "
             f"objects, add -e etcd_cluster_accept={accepted}. If the deletion goes on, list it again when it is done."
@@ -187,3 +188,10 @@ def writes_text(scope: Scope, search: SearchData) -> str:
         *wrap(f"For the state before one, set {PREFIX}{scope.variable} to its {scope.unit} minus 1."),
     ]
     return "\n".join(["", *lines, ""])
+
+
+def _accepted_codes(patterns: t.Sequence[str], accepted: t.Sequence[str] = ()) -> str:
+    """Returns etcd_cluster_accept for the command that restores a group of deletions with these patterns."""
+    # A group may include keys that did not exist when it began.
+    is_list = sum(not pattern.startswith(EXCEPT) for pattern in patterns) > 1
+    return ",".join([*accepted, UNMATCHED_PATTERN] if is_list else accepted)

@@ -13,7 +13,6 @@ from ...keys.restore import count_writes, describe_key_count
 from ...options.command_line import extra_variable
 from ...output.lines import wrap
 from ...records.keys import ConflictData, LostPutsData, Outcomes
-from ...refusals.refusal import UNMATCHED_PATTERN
 from ..run.state import Run
 
 
@@ -53,13 +52,6 @@ def command_paragraph(run: Run, title: str, command: str, notes: t.Sequence[str]
     return "\n".join(["", title, f"    {command}", *notes, *omitted_lines(run), ""])
 
 
-def accepted_codes(patterns: t.Sequence[str], accepted: t.Iterable[str] = ()) -> str:
-    """Returns etcd_cluster_accept for a command that restores a state which this run has not read."""
-    # The keys of some patterns may not exist in that state.
-    is_list = sum(not pattern.startswith(EXCEPT) for pattern in patterns) > 1
-    return ",".join(dict.fromkeys([*accepted, UNMATCHED_PATTERN] if is_list else accepted))
-
-
 def with_identity_text(run: Run) -> str:
     """Returns the command that repeats this run at its revision, with a placeholder for the identity."""
     options = run.options
@@ -74,7 +66,7 @@ def with_identity_text(run: Run) -> str:
 def later_puts_text(run: Run, lost: LostPutsData) -> str:
     """Returns the command that repeats this run with the puts since the backup, and what even that leaves out."""
     options = run.options
-    variables = {"restore_until": lost["until"], "accept": accepted_codes(options["restore_keys"], options["accept"])}
+    variables = {"restore_until": lost["until"], "accept": ",".join(options["accept"])}
     command = restore_command(run, options["restore_from"], options["restore_keys"], variables)
     note = "Keys that were deleted before that entry do not return."
     if lost["left"]["count"]:

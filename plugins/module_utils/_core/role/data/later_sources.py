@@ -17,7 +17,7 @@ from ...refusals import refusal as codes
 from ...refusals.advice import in_order
 from ...refusals.refusal import Refusal
 from ..run.state import Run
-from .key_commands import accepted_codes, command_paragraph, restore_command
+from .key_commands import command_paragraph, restore_command
 from .later_states import backup_state, known_states, stored_states
 
 
@@ -78,10 +78,7 @@ def command_text(run: Run, sources: t.Sequence[Source], lost: t.Mapping[bytes, i
     stop, kept = best_state(source, lost)
     if source.path:
         title = "To restore the keys with their later values:"
-        variables = {
-            source.variable: stop,
-            "accept": accepted_codes(run.options["restore_keys"], run.options["accept"]),
-        }
+        variables = {source.variable: stop, "accept": ",".join(run.options["accept"])}
         command = restore_command(run, source.path, run.options["restore_keys"], variables)
     else:
         title = "The cluster's history has the later values. Save it before a compaction, and run the listed command:"

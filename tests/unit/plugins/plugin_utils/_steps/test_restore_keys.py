@@ -336,10 +336,10 @@ def test_the_puts_that_the_command_lacks_are_named():
     assert "/sample/left" in step.shown[-1]
 
 
-@pytest.mark.parametrize(("second", "is_accepted"), [("/sample/b", True), (f"{EXCEPT}/sample/b", False)])
-def test_the_command_for_later_puts_allows_a_pattern_without_keys_in_that_state(second, is_accepted):
-    (command,) = commands_in(plan_with_lost_puts(restore_keys=["/sample/*", second]).shown[-1])
-    assert ("etcd_cluster_accept=unmatched_pattern" in shlex.split(command)) == is_accepted
+@pytest.mark.parametrize("accept", [[], ["unmatched_pattern"]])
+def test_the_command_for_later_puts_accepts_a_pattern_without_keys_only_if_the_user_does(accept):
+    (command,) = commands_in(plan_with_lost_puts(restore_keys=["/sample/*", "/mistyped/*"], accept=accept).shown[-1])
+    assert ("etcd_cluster_accept=unmatched_pattern" in shlex.split(command)) == bool(accept)
 
 
 @pytest.mark.parametrize(("keys", "words"), [(LOST["keys"], "at least 1 key"), (NO_KEYS, "more than 10000")])
