@@ -37,6 +37,7 @@ bugfixes:
   - status, check - report a host whose etcd configuration cannot be read, and diagnose the others.
   - Scheduled backups, etcd_snapshot, etcd_backup and etcd_data_dir_snapshot fail if the snapshot lacks v2 keys, unless ``v2_keys`` is accepted.
   - etcd_snapshot_restore - refuse with ``leases_may_be_expired`` to restore keys with long leases unless ``min_lease_ttl`` is set.
+  - A lease file that cannot be written gives ``path_unusable``.
   - Next steps omit a start or replay of destroyed data, and membership changes that ``etcd_member`` would refuse.
   - etcd_alarm, etcd_defrag, etcd_downgrade - fail if the membership lock keeps expiring, instead of retrying without end.
   - Fail if the etcd packages cannot be held.

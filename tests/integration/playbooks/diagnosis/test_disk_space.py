@@ -152,7 +152,7 @@ def test_a_host_whose_disks_are_all_full_is_diagnosed_and_not_restarted(site):
         try:
             assert findings(site, "status") == [("disk_full", "n1")]
             # The lease is a file in /run.
-            assert site.failures("restart")
+            refused(site, "path_unusable", "restart")
         finally:
             site.shell("n1", "rm /run/other; mount -o remount,size=100m /run")
         refused(site, "disk_full", "restart")

@@ -7,7 +7,6 @@ import os
 import shlex
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import EXCEPT
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import protections
 

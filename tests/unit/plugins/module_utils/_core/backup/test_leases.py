@@ -52,3 +52,9 @@ def test_plan_counts_the_keys_that_are_deleted(min_ttl, expected):
 
 def test_plan_has_no_note_if_no_key_is_deleted():
     assert leases.plan_text(GROUPS, 30) == ""
+
+
+@pytest.mark.parametrize("min_ttl", [720, ABOVE_EVERY_TTL])
+def test_refusal_of_undecided_leases_names_the_limit(min_ttl):
+    refusal = leases.undecided_leases(2, min_ttl)
+    assert (refusal.code, f"min_lease_ttl: {min_ttl}," in refusal.next_step) == ("leases_may_be_expired", True)
