@@ -220,7 +220,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Restore this member
+- name: Restore this member from a snapshot that is less than an hour old
   quorum.etcd.etcd_snapshot_restore:
     snapshot: /var/tmp/orders.db
     data_dir: /var/lib/etcd/data
@@ -230,6 +230,7 @@ EXAMPLES = r"""
       n2: [https://10.0.0.2:2380]
       n3: [https://10.0.0.3:2380]
     initial_cluster_token: orders
+    min_lease_ttl: 3600
     replace: true
   become: true
 """

@@ -205,7 +205,7 @@ def _restore_cluster(run: Run, saved: Path) -> None:
             run.cluster.heal(node.member)
     for node in hosts:
         place = {"data_dir": str(node.member.data_dir), "name": node.name, "initial_cluster": initial_cluster}
-        _run_module(run, "etcd_snapshot_restore", **place, snapshot=str(saved), replace=True)
+        _run_module(run, "etcd_snapshot_restore", **place, snapshot=str(saved), replace=True, min_lease_ttl=120)
         node.member.restart(wait=False)
         # The old cluster's auth tokens are not valid in the new one.
         node.member.gateway = run.cluster.gateway_of(node.member.client_url)

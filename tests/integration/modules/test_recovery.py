@@ -43,7 +43,7 @@ def restore(members: list[Member], initial: list[Member], path: Path) -> None:
     initial_cluster = {member.name: [member.peer_url] for member in initial}
     for member in members:
         options = {"data_dir": str(member.data_dir), "name": member.name, "snapshot": str(path), "replace": True}
-        options.update(initial_cluster=initial_cluster, min_raft_index=1_000_000_000)
+        options.update(initial_cluster=initial_cluster, min_raft_index=1_000_000_000, min_lease_ttl=120)
         assert run_main("etcd_snapshot_restore", options).changed
 
 

@@ -64,6 +64,7 @@ def database_of(member):
 def restore_options(member, path, data_dir):
     return {
         "snapshot": str(path),
+        "min_lease_ttl": 0,
         "data_dir": str(data_dir),
         "name": member.name,
         "initial_cluster": {member.name: [member.peer_url]},
