@@ -29,12 +29,20 @@ def follow(broken, step):
 def _playbook(broken, name, variables):
     options = variables.replace("FILE", str(broken.backup)).split()
     failures = _failures(broken, name, options)
+    if name == "restore" and codes(failures) == {"later_writes_exist"}:
+        # A damaged WAL shows the write that the backup lacks. Its loss may be confirmed only if no copy has it.
+        assert not broken.state.has_usable_data, failures
+        options += _confirmation(failures)
+        failures = _failures(broken, name, options)
     if name in ("recover", "restore"):
         assert failures
         assert codes(failures) <= set(CONFIRMATIONS), failures
-        confirmation = " ".join(re.findall(_VARIABLE, step_of(failures[0])))
-        failures = _failures(broken, name, [*options, *confirmation.split()])
+        failures = _failures(broken, name, [*options, *_confirmation(failures)])
     assert failures == [], failures
+
+
+def _confirmation(failures):
+    return " ".join(re.findall(_VARIABLE, step_of(failures[0]))).split()
 
 
 def _failures(broken, name, options):
