@@ -176,8 +176,8 @@ def test_cluster_that_was_created_again_has_an_archive_of_its_own(tmp_path):
 def test_lease_that_expires_in_the_temporary_etcd_fails_the_replay(cluster, tmp_path, monkeypatch):
     host = ArchivingHost(tmp_path, cluster.connection, cluster.leader.data_dir)
     backup = host.back_up()
+    granted = cluster.leader.status()["index"] + 1
     cluster.etcdctl("lease", "grant", "2")
-    granted = raft_index_of(str(backup)) + 1
     host.archive()
     pending = isolated_member._why_not_applied
     # Keep the temporary etcd running until it has revoked one lease.
