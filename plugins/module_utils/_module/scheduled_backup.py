@@ -13,6 +13,8 @@ from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.names import HOST, parse_backup_name, taker_name
 from .._core.backup.snapshot_refusals import v2_keys_left_out
 from .._core.backup.snapshots import Snapshot, host_retention
+from .._core.refusals import terms
+from .._core.refusals.advice import advise
 from .._core.state.model import hex_id
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .._core.state.versions import may_have_v2_keys
@@ -54,7 +56,9 @@ _DEFAULTS = {
     "archive": None,
     "accepts_v2_keys": False,
 }
-_V2_CONSENT = "v2_keys in etcd_cluster_accept in the inventory, and run the playbook that scheduled the backup again"
+_V2_CONSENT = advise(
+    "v2_keys in {} in the inventory, and run the playbook that scheduled the backup again", terms.option("accept")
+)
 
 
 class Backup(Job):
