@@ -671,7 +671,7 @@ releases:
         it, which needs bcrypt on the hosts.'
       - '**Keep each snapshot''s record or name.** A restore revokes expired leases
         with their keys, and all leases if the age is unknown. With ``etcd_snapshot_restore``,
-        add that age to ``min_lease_ttl``.'
+        set ``min_lease_ttl``.'
       - '**Remove backups and keys from git** with ``git rm --cached``, and change
         any pushed secrets. Their directories are ignored, so add encrypted CAs with
         ``git add --force``.'
@@ -683,10 +683,12 @@ releases:
         set ``etcd_cluster_backup_recipients`` or a literal ``[]``, and run ``deploy``.
         Then delete ``encrypted/`` in each host''s backup directory, and look for
         plain copies.'
-      - Expect ``data_too_old`` from a drill if the WAL archive has stopped.
+      - Expect ``data_too_old`` from a drill if the WAL archive has stopped, and ``offsite_failed``
+        instead of ``archive_behind`` if its uploads fail. To replay with a program
+        named ``download``, give its path.
       - 'Expect ``state: promoted`` to fail for an unhealthy voting member.'
       - Expect a backup without quorum to be saved as stale, and to fail. If the cluster
-        has v2 keys, accept ``v2_keys`` in ``backup``.
+        has v2 keys, accept ``v2_keys`` for all backups and snapshots.
       - For a member name that is also another member's host, use the ID or accept
         ``ambiguous_name``.
       - Give a Raft index instead of ``etcd_cluster_restore_until=end`` to leave out
@@ -701,6 +703,8 @@ releases:
       - If the role relied on ``ETCDCTL_*`` variables on the hosts or in the play's
         ``environment``, set its own variables instead. Only the modules and the inventory
         plugin still read them.
+      - 'In ``etcd_backup``, set ``allow_plaintext: true`` for a plain upload, and
+        instead of ``recipients: []``.'
       - In modules, quote numeric keys and passwords, correct invalid ``ETCDCTL_INSECURE_*``
         values, and set ``endpoints`` beside ``ETCDCTL_DISCOVERY_SRV``.
       - 'Install dnf''s versionlock plugin, or set ``etcd_cluster_hold_packages: false``.'
@@ -733,6 +737,7 @@ releases:
       - With the Molecule driver, rename variables that clash with its new ones. Plain
         ``etcdctl`` asks another member if the host's etcd is down.
       bugfixes:
+      - A lease file that cannot be written gives ``path_unusable``.
       - Backups that are uploaded to one directory in the same second do not overwrite
         each other.
       - Clusters that share a backup directory do not hide each other's failures and
@@ -752,6 +757,8 @@ releases:
         instead of exhausting the memory, hanging or crashing.
       - Refuse with ``would_not_start`` to stop a member whose database ends before
         its Raft snapshot (etcd issue 21636).
+      - Scheduled backups, etcd_snapshot, etcd_backup and etcd_data_dir_snapshot fail
+        if the snapshot lacks v2 keys, unless ``v2_keys`` is accepted.
       - The role's results are no longer corrupted by a password that occurs in them,
         so it also accepts one that occurs in a member's name or URL.
       - etcd_alarm, etcd_defrag, etcd_downgrade - fail if the membership lock keeps
@@ -760,6 +767,8 @@ releases:
         in which Ansible has masked a password.
       - etcd_data_dir_snapshot - give the snapshot the member's last Raft index, so
         that a replay skips no entry.
+      - etcd_snapshot_restore - refuse with ``leases_may_be_expired`` to restore keys
+        with long leases unless ``min_lease_ttl`` is set.
       - restore - order the clusters in a directory by the record that each restore
         writes, instead of by clocks.
       - restore - refuse the target ``end`` if no WAL can be read, instead of taking
@@ -776,6 +785,8 @@ releases:
         of them matches no key.
       - restore_keys - wait up to three minutes until Kubernetes has reserved restored
         node ports and cluster IPs.
+      - status, check - report a host whose etcd configuration cannot be read, and
+        diagnose the others.
       - status, check - report a member's failed disk instead of ending with ``Task
         failed``.
       minor_changes:
@@ -820,6 +831,8 @@ releases:
         and positional arguments.
       security_fixes:
       - The error for an invalid off-site command does not show its arguments.
+      - etcd_backup - an empty list of recipients, which a template can yield, does
+        not turn encryption off. Add the option ``allow_plaintext``.
     fragments:
     - 1.0.0.yml
     release_date: '2027-01-08'
