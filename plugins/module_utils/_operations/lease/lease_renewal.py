@@ -43,7 +43,7 @@ class LeaseRenewal:
         try:
             decision = update_lease(self._directory, self._name, self._renew_if_held)
         except LeaseProblem as problem:
-            raise Refused(problem.refusal._replace(code=LEASE_LOST)) from problem
+            raise Refused(problem.refusal._replace(code=LEASE_LOST)) from None
         if isinstance(decision, Lease):
             return decision
         message = f"this run does not hold the lease {self._name} on this host"
