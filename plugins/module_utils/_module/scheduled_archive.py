@@ -291,8 +291,8 @@ class Archive(Job):
         job = Backup({**self.backup_settings, "archive": None})
         job.run()
         self.result.update(gap_backups=attempts + 1, gap_backup_at=int(time.time()) + 1, gap_member=identity)
-        # The backup job itself reports what fails after it has saved a usable backup.
-        if "newest" not in job.result:
+        # The backup job itself reports a failed rehearsal, a failed upload and v2 keys.
+        if not job.has_all_steps_run:
             raise JobError(f"The backup has failed: {job.result['error']}")
         return job.result
 

@@ -11,8 +11,8 @@ import typing as t
 
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.names import HOST, parse_backup_name, taker_name
-from .._core.backup.snapshot_refusals import v2_keys_left_out
 from .._core.backup.snapshots import Snapshot, host_retention
+from .._core.backup.v2_keys import V2Keys, v2_keys_left_out
 from .._core.refusals import terms
 from .._core.refusals.advice import advise
 from .._core.state.model import hex_id
@@ -55,6 +55,7 @@ _DEFAULTS = {
     "wal_dir": "",
     "archive": None,
     "accepts_v2_keys": False,
+    "serves_v2": False,
 }
 _V2_CONSENT = advise(
     "v2_keys in {} in the inventory, and run the playbook that scheduled the backup again", terms.option("accept")
@@ -62,6 +63,10 @@ _V2_CONSENT = advise(
 
 
 class Backup(Job):
+    """The scheduled job that takes a backup. `has_all_steps_run` stays false after a stale one, or an interruption."""
+
+    has_all_steps_run = False
+
     def exclusive(self) -> t.ContextManager[None]:
         """Returns a lock on the backup directory, where the WAL archive job takes backups too."""
         return lock_directory(self.settings["directory"])
@@ -80,6 +85,7 @@ class Backup(Job):
         # The archive has yet to copy the writes since this backup from the increments of the previous one.
         previous_backup = self.previous.get("newest") or {}
         remove_orphans(self.settings["directory"], spared_backup=previous_backup.get("path", ""))
+        self.has_all_steps_run = True
         self._require_no_v2_keys(snapshot)
         return "{path}: {size} bytes, revision {revision}\n".format(**self.result["newest"])
 
@@ -88,10 +94,11 @@ class Backup(Job):
         data_dir = self.settings["data_dir"]
         if self.settings["accepts_v2_keys"] or not (data_dir and may_have_v2_keys(snapshot.cluster_version)):
             return
-        keys = read_v2_keys(data_dir, self.settings["wal_dir"])
-        if keys:
-            message = f"the backup was saved, but contains only v3 data, and lacks v2 keys such as {', '.join(keys)}"
+        keys = V2Keys(read_v2_keys(data_dir, self.settings["wal_dir"]), self.settings["serves_v2"])
+        if keys.text:
+            message = f"the backup was saved, but contains only v3 data, and lacks {keys.text}"
             raise Refused(v2_keys_left_out(message, _V2_CONSENT))
+        self.warnings += keys.warnings
 
     def _apply_retention(self, snapshot: Snapshot) -> None:
         """Deletes the outdated backups beside a new snapshot, unless its restore rehearsal has failed."""

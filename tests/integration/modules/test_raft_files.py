@@ -7,6 +7,7 @@ up to 3.5, and 3.6 after keys of version 2.
 
 from __future__ import annotations
 
+import json
 import random
 import shutil
 import subprocess
@@ -23,6 +24,8 @@ from etcd_testbed import Cluster, Member, releases, waiting
 from etcd_testbed.member import MemberExited
 from tests.integration.modules.test_deployment import found
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
+
+from .driver import run_main
 
 OLD, BETWEEN, NEW = ETCD_3_5, ETCD_3_6, ETCD_3_7
 STRICT = "3.7.0"
@@ -166,6 +169,29 @@ def is_clean(member: Member) -> bool:
     check = subprocess.run(command, capture_output=True, text=True, timeout=30, check=False)
     assert ("detected custom" in check.stderr) == bool(check.returncode), check.stderr
     return check.returncode == 0
+
+
+@alone
+def test_snapshot_of_a_running_member_refuses_listed_and_hidden_v2_keys(etcd_cluster, tmp_path):
+    member = etcd_cluster.members[0]
+
+    def snapshot():
+        return run_main("etcd_snapshot", {**etcd_cluster.connection, "dest": str(tmp_path / "a.db"), "force": True})
+
+    def put_json(path: str, body: dict) -> None:
+        request = urllib.request.Request(member.client_url + path, json.dumps(body).encode(), method="PUT")
+        urllib.request.urlopen(request, timeout=5).close()
+
+    assert (snapshot().ok, snapshot().warnings) == (True, "")
+    with version_2(member):
+        assert (snapshot().ok, snapshot().warnings) == (True, "")
+        ask_v2(member, "PUT", "/old", b"value=1")
+        assert (snapshot().refusal, "/old" in snapshot()["msg"]) == ("v2_keys", True)
+
+        put_json("/v2/auth/users/root", {"user": "root", "password": "secret", "roles": ["root"]})
+        put_json("/v2/auth/roles/guest", {"role": "guest"})
+        put_json("/v2/auth/enable", {})
+        assert (snapshot().refusal, "/old" in snapshot()["msg"]) == ("v2_keys", False)
 
 
 @alone

@@ -10,6 +10,7 @@ import shutil
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.v2_keys import V2Keys
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import etcd_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_backup, scheduled_jobs
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot as snapshot_operation
@@ -48,7 +49,7 @@ def connections(monkeypatch, snapshot):
         return ScriptedCluster(voters=3).pool()
 
     monkeypatch.setattr(ScriptedEndpoint, "snapshot", lambda *_: blobs(database))
-    monkeypatch.setattr(snapshot_operation, "lists_v2_keys", lambda *_arguments: False)
+    monkeypatch.setattr(snapshot_operation, "list_v2_keys", lambda *_arguments: V2Keys([]))
     monkeypatch.setattr(scheduled_backup, "EndpointPool", pool)
     monkeypatch.setattr(etcd_snapshot, "EndpointPool", pool)
     return requested

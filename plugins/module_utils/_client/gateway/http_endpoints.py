@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ..._core.backup.v2_keys import V2Keys
 from ..._core.state.model import EndpointHealth, EndpointMetrics, Histogram, Reading
 from ..._formats.prometheus_text import Sample, parse_samples
 from .. import errors
@@ -36,6 +37,7 @@ _COMMITS = "etcd_disk_backend_commit_duration_seconds_bucket"
 _ROUND_TRIPS = "etcd_network_peer_round_trip_time_seconds_bucket"
 _LEADERS = "etcd_server_leader_changes_seen_total"
 _BUCKET_BOUND = re.compile(r"\+Inf|[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?")
+_V2_KEY = re.compile(rb'"key":"((?:[^"\\]|\\.)*)"')
 _INT64_LIMIT = 1 << 63
 # etcd reports these until the leader has set the cluster version (etcdhttp/version.go).
 _UNDECIDED = ("not_decided", "unknown")
@@ -125,11 +127,21 @@ def fetch_process_metrics(url: str, connection: Connection, timeout: float) -> R
     return Reading(_member_id(metrics.values()), state=started_at, counters=counters)
 
 
-def lists_v2_keys(url: str, connection: Connection, timeout: float) -> bool:
-    """Returns whether the member serves the v2 API, and shows keys to a guest. Raises EtcdError."""
-    with HttpSession(url, connection, timeout) as session:
-        # Not parsed, because a long list is truncated.
-        return b'"nodes":[{' in session.read("/v2/keys/")
+def list_v2_keys(url: str, connection: Connection, timeout: float) -> V2Keys:
+    """Returns the v2 keys that a member shows to a guest. They are unknown after a failure."""
+    try:
+        with HttpSession(url, connection, timeout) as session:
+            status, content = session.get("/v2/keys/?sorted=true")
+    except errors.EtcdError:
+        # The port may serve only gRPC.
+        return V2Keys(None)
+    if status == 404:
+        return V2Keys([])
+    if status != 200:
+        return V2Keys(None, is_served=status in (401, 403))
+    # Not parsed as JSON, because a long list is truncated.
+    first = _V2_KEY.search(content)
+    return V2Keys([first[1].decode("utf-8", "replace")] if first else [], is_served=True)
 
 
 def _version_field(versions: dict[str, t.Any], name: str) -> str:

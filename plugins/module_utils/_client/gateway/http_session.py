@@ -61,6 +61,11 @@ class HttpSession:
 
         The result is empty unless the status is 200 or 503, for example if this etcd release does not serve the path.
         """
+        status, content = self.get(path)
+        return content if status in (200, 503) else b""
+
+    def get(self, path: str) -> tuple[int, bytes]:
+        """Sends a GET request and returns the response's status and body. Raises EtcdError."""
         try:
             response = self._open().exchange("GET", path, {"Accept": "*/*"})
             content = response.read(_MAX_BODY_BYTES)
@@ -70,7 +75,7 @@ class HttpSession:
             ) from error
         except (OSError, NotHttp) as error:
             raise call_error(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"{path}: {error_text(error)}") from error
-        return content if response.status in (200, 503) else b""
+        return response.status, content
 
     def _open(self) -> HttpConnection:
         """Returns the open HTTP connection, connecting first if there is none."""

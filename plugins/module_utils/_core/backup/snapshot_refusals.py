@@ -6,14 +6,12 @@
 from __future__ import annotations
 
 from ..refusals import refusal as codes
-from ..refusals import terms
-from ..refusals.advice import Advice, Text, advise
+from ..refusals.advice import Advice
 from ..refusals.refusal import Refusal
 
 # These show that a file is damaged. After any other refusal, it may be intact.
 DAMAGE_CODES = (codes.SNAPSHOT_DAMAGED, codes.NOT_A_SNAPSHOT, codes.RECORD_UNREADABLE)
 _USE_ANOTHER = "Use another snapshot"
-_ACCEPT_V2_KEYS = terms.accept(codes.V2_KEYS)
 
 
 def missing(path: str) -> Refusal:
@@ -64,16 +62,6 @@ def without_majority(members: str) -> Refusal:
         "Keep the earlier backups. Start any stopped member, repair the wrong one as described in "
         "docs/guides/troubleshooting.md#members-with-different-data, and take another backup.",
     )
-
-
-def v2_keys_left_out(message: str, consent: Text = _ACCEPT_V2_KEYS) -> Refusal:
-    """Returns the refusal to do without v2 keys, which no snapshot has. `consent` says how to accept that."""
-    step = advise(
-        "Export those that you need from a running member (GET /v2/keys/?recursive=true), which needs no quorum. To "
-        "continue without them, use {}.",
-        consent,
-    )
-    return Refusal(codes.V2_KEYS, message, step)
 
 
 def unusable_path(path: str, reason: str) -> Refusal:

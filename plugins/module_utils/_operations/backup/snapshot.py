@@ -13,10 +13,11 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..._client.errors import EtcdError
-from ..._client.gateway.http_endpoints import lists_v2_keys
+from ..._client.gateway.http_endpoints import list_v2_keys
 from ..._core.backup.agreement import Sample, Verdict, agreement_warnings, check_current, judge
-from ..._core.backup.snapshot_refusals import no_intact_copy, unusable_path, v2_keys_left_out, without_quorum
+from ..._core.backup.snapshot_refusals import no_intact_copy, unusable_path, without_quorum
 from ..._core.backup.snapshots import Snapshot, snapshot_sources
+from ..._core.backup.v2_keys import combined, v2_keys_left_out
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster, Member, hex_id
 from ..._core.state.versions import may_have_v2_keys
@@ -71,14 +72,14 @@ def take_snapshot(
     sources = snapshot_sources(cluster)
     if isinstance(sources, Refusal):
         raise Refused(sources)
-    if refuses_v2_keys and _has_v2_keys(pool, cluster, sources):
-        raise Refused(v2_keys_left_out("the cluster has v2 keys, but a snapshot contains only v3 data"))
+    warnings = _require_no_v2_keys(pool, cluster, sources) if refuses_v2_keys else ()
     partial_path = path + PARTIAL_SUFFIX
     try:
         _require_writable(path)
         require_disk_space(path, max(status.db_size for status in cluster.statuses))
         if check_mode:
-            return SnapshotResult(cluster, None, refusal=None if cluster.has_quorum else without_quorum())
+            refusal = None if cluster.has_quorum else without_quorum()
+            return SnapshotResult(cluster, None, warnings=warnings, refusal=refusal)
         with partial_file(partial_path) as descriptor:
             taken = _Search(pool, cluster, Target(path, descriptor, idle_timeout)).run(sources)
             snapshot = t.cast(Snapshot, taken.snapshot)
@@ -87,7 +88,7 @@ def take_snapshot(
             # Write the record before the rename, so that a killed run never leaves a snapshot without one.
             write_record(snapshot)
             rename(partial_path, snapshot.path)
-            return taken
+            return taken._replace(warnings=(*warnings, *taken.warnings))
     except OSError as error:
         raise path_error(path, error) from error
 
@@ -212,17 +213,17 @@ def _sample(member: Member, snapshot: Snapshot, descriptor: int, earlier: t.Sequ
     return Sample(member, revision, compacted, digests)
 
 
-def _has_v2_keys(pool: EndpointPool, cluster: Cluster, members: t.Iterable[Member]) -> bool:
-    """Returns whether one of the members lists v2 keys. Each has its own setting for the v2 API."""
+def _require_no_v2_keys(pool: EndpointPool, cluster: Cluster, members: t.Iterable[Member]) -> tuple[str, ...]:
+    """Raises Refused if the members' v2 API has keys, or hides them. Returns a warning if no member has answered."""
     if not any(map(may_have_v2_keys, cluster.versions)):
-        return False
-    for member in members:
-        endpoint = t.cast("Endpoint", pool.member(member.member_id))
-        # The port may serve only gRPC.
-        with contextlib.suppress(EtcdError):
-            if lists_v2_keys(endpoint.url, pool.connection, pool.connection.request_timeout):
-                return True
-    return False
+        return ()
+    urls = [t.cast("Endpoint", pool.member(member.member_id)).url for member in members]
+    listings = [list_v2_keys(url, pool.connection, pool.connection.request_timeout) for url in urls]
+    # Each member has its own setting for the v2 API.
+    keys = combined([listing for listing in listings if listing.is_served] or listings)
+    if keys.text:
+        raise Refused(v2_keys_left_out(f"a snapshot contains only v3 data, and would lack {keys.text}"))
+    return tuple(keys.warnings)
 
 
 def _require_writable(path: str) -> None:

@@ -19,12 +19,13 @@ from dataclasses import replace
 from ..._client.errors import EtcdError
 from ..._core.backup.later_writes import DATABASE, KnownState, later_writes_refusal
 from ..._core.backup.restore_checks import data_in_use
-from ..._core.backup.snapshot_refusals import v2_keys_left_out
 from ..._core.backup.snapshots import Snapshot
 from ..._core.backup.survivors import describe_database_loss, unusable_directory
+from ..._core.backup.v2_keys import V2Keys, v2_keys_left_out
 from ..._core.refusals.refusal import V2_KEYS
 from ..._core.state.data_directory import DataDirectory, Replay
 from ..._core.state.model import Member, hex_id_or_none
+from ..._core.state.versions import may_have_v2_keys
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_content import DatabaseContent
 from ..._formats.raft.bootstrap_files import InitialMember, NewCluster
@@ -65,6 +66,7 @@ class _Source(t.NamedTuple):
 
     found: DataDirectory
     replay: Replay
+    v2_keys: V2Keys
 
     @property
     def local_member(self) -> Member | None:
@@ -83,10 +85,10 @@ class _Source(t.NamedTuple):
 
     @property
     def warnings(self) -> list[str]:
-        """A warning about lost writes, unless the whole WAL can be replayed."""
+        """Warnings about the writes that the snapshot may lack."""
         if self.replay.is_complete:
-            return []
-        return [describe_database_loss(replace(self.found, replay=self.replay))]
+            return self.v2_keys.warnings
+        return [describe_database_loss(replace(self.found, replay=self.replay)), *self.v2_keys.warnings]
 
 
 def save_stopped_member(
@@ -139,12 +141,13 @@ def _require_source(member: StoppedMember, path: str, may_be_running: bool) -> _
     directory = read_with_replay(member.data_dir, member.wal_dir, counts_keys=True, always=True)
     if directory.in_use and not may_be_running:
         raise Refused(data_in_use(member.data_dir))
-    source = _Source(directory, directory.replay) if directory.replay else None
+    needs_v2_keys = V2_KEYS not in member.accept and may_have_v2_keys(directory.cluster_version)
+    v2_keys = V2Keys(directory.v2_keys if needs_v2_keys else ())
+    source = _Source(directory, directory.replay, v2_keys) if directory.replay else None
     if source is None or not (member.database_only or (directory.is_recoverable and source.local_member)):
         raise Refused(unusable_directory(member.data_dir, directory))
-    if directory.v2_keys and V2_KEYS not in member.accept:
-        keys = ", ".join(directory.v2_keys)
-        raise Refused(v2_keys_left_out(f"the member has v2 keys, such as {keys}, but a snapshot contains only v3 data"))
+    if v2_keys.text:
+        raise Refused(v2_keys_left_out(f"a snapshot contains only v3 data, and would lack {v2_keys.text}"))
     for destination in (os.path.join(member.data_dir, _WORK_DIRECTORY), path):
         require_disk_space(destination, max_copy_size(source.replay))
     return source

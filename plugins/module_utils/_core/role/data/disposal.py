@@ -12,13 +12,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ...backup.snapshot_refusals import v2_keys_left_out
+from ...backup.v2_keys import V2Keys, combined, v2_keys_left_out
 from ...diagnosis.observation import Copy
 from ...records.disposal import Disposal, StoredData
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
 from ...state.hosts import DATA
 from ...state.sizes import size_text
+from ..run.group import serves_v2
 from ..run.pending import has_quorum
 from ..run.state import Run
 from . import uninstall
@@ -223,20 +224,7 @@ def may_continue_after_failed_backup(run: Run, is_saved: bool, code: str) -> boo
 
 def v2_keys_text(run: Run, data_by_host: DataByHost) -> str:
     """Returns a phrase that names the v2 keys in the hosts' data, or an empty string if there are none."""
-    keys: set[str] = set()
-    for data in data_by_host.values():
-        keys.update(data["v2_keys"] or ())
-    if keys:
-        return f"the v2 keys, such as {', '.join(sorted(keys))}"
-    is_unknown = all(data["v2_keys"] is None for data in data_by_host.values())
-    if is_unknown and any(_serves_v2(run.of(host)) for host in data_by_host):
-        return "any v2 keys, which cannot be read"
-    return ""
-
-
-def _serves_v2(run: Run) -> bool:
-    settings = {**run.desired["settings"], **run.options["instance"].get("settings", {})}
-    return str(settings.get("enable-v2")).lower() in ("true", "t", "1")
+    return combined([V2Keys(data["v2_keys"], serves_v2(run.of(host))) for host, data in data_by_host.items()]).text
 
 
 def _lost_v2_keys_text(run: Run, disposal: Disposal) -> str:

@@ -11,7 +11,7 @@ from ...records.discovery import Data
 from ...refusals import refusal as codes
 from ...service.jobs import ARCHIVE, BACKUP, MAINTAIN, METRICS
 from ...state.peer_urls import addresses
-from ..run.group import installed_credentials, stored_connection
+from ..run.group import installed_credentials, serves_v2, stored_connection
 from ..run.state import Run
 
 # These describe the cluster. Other codes are accepted for one incident, and must not last.
@@ -51,6 +51,7 @@ def backup_config(run: Run) -> Data:
         "wal_dir": run.desired["custom_wal_dir"],
         "archive": archive_status if archive["calendar"] else None,
         "accepts_v2_keys": codes.V2_KEYS in options["accept"],
+        "serves_v2": serves_v2(run),
     }
 
 

@@ -146,3 +146,9 @@ def installed_credentials(run: Run) -> dict[str, str]:
     installed = {"ca_cert": client["ca_cert"], "client_cert": client["certificate"], "client_key": client["key"]}
     set_by_user = {name: current[name] for name in installed if f"host_{name}" in run.options["explicit"]}
     return {**installed, **set_by_user}
+
+
+def serves_v2(run: Run) -> bool:
+    """Returns whether the host's member is configured to serve the v2 API."""
+    settings = {**run.desired["settings"], **run.options["instance"].get("settings", {})}
+    return str(settings.get("enable-v2")).lower() in ("true", "t", "1")

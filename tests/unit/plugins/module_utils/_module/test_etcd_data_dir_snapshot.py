@@ -72,6 +72,13 @@ def test_v2_keys_are_left_out_only_with_consent(tmp_path):
     assert run(tmp_path / "old", accept="v2_keys").changed
 
 
+@pytest.mark.parametrize(("accept", "warns"), [(None, True), ("v2_keys", False)])
+def test_v2_keys_in_a_missing_wal_are_reported_as_unknown(tmp_path, monkeypatch, accept, warns):
+    monkeypatch.setattr(data_dir_snapshot, "may_have_v2_keys", lambda _version: True)
+    shutil.rmtree(tmp_path / "data/member/wal")
+    assert ("v2" in run(tmp_path, database_only=True, accept=accept).warnings) is warns
+
+
 @pytest.mark.option("database_only")
 def test_only_database_only_allows_a_snapshot_without_the_wal(tmp_path):
     shutil.rmtree(tmp_path / "data/member/wal")

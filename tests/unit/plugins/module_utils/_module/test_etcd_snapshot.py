@@ -9,8 +9,7 @@ import os
 from unittest import mock
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
-from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.v2_keys import V2Keys
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import etcd_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot as snapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
@@ -76,11 +75,30 @@ def test_snapshot_is_taken_with_its_record(tmp_path, streams, rehearse_with):
     assert (revision_in(tmp_path), streams) == (LIVE_REVISION, [7, 7])
 
 
-def list_v2_keys(monkeypatch):
-    """Makes the scripted cluster an old one, of which only the last member that is asked lists v2 keys."""
+V2_UNANSWERED, V2_OFF = V2Keys(None), V2Keys([])
+V2_HIDDEN, V2_EMPTY, V2_LISTED = (V2Keys(names, is_served=True) for names in (None, [], ["/old"]))
+
+
+def list_v2_keys(monkeypatch, listings=(V2_UNANSWERED, V2_OFF, V2_LISTED)):
+    """Makes the scripted cluster an old one, whose members answer the request for v2 keys with these listings."""
     fake_cluster(monkeypatch, etcd_snapshot).version = "3.5.30"
-    answers = itertools.cycle([EtcdError(errors.NOT_ETCD, "only gRPC"), False, True])
-    monkeypatch.setattr(snapshots, "lists_v2_keys", mock.Mock(side_effect=answers))
+    monkeypatch.setattr(snapshots, "list_v2_keys", mock.Mock(side_effect=itertools.cycle(listings)))
+
+
+@pytest.mark.parametrize(
+    ("listings", "refusal", "warns"),
+    [
+        ([V2_OFF, V2_HIDDEN], "v2_keys", False),
+        ([V2_HIDDEN, V2_EMPTY], None, False),
+        ([V2_UNANSWERED, V2_OFF], None, False),
+        ([V2_UNANSWERED], None, True),
+    ],
+)
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_unknown_v2_keys_are_not_absent(tmp_path, monkeypatch, listings, refusal, warns, check_mode):
+    list_v2_keys(monkeypatch, listings)
+    result = run(tmp_path, check_mode=check_mode)
+    assert (None if result.ok else result.refusal, bool(result.warnings)) == (refusal, warns)
 
 
 @pytest.mark.option("accept")

@@ -7,13 +7,14 @@ from __future__ import annotations
 
 import os
 import shutil
+import signal
 import zipfile
 from types import SimpleNamespace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import parse_name
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import short_name
-from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_archive
+from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_archive, scheduled_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.state import read_state, write_state
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.age import is_encrypted
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import read_last_run
@@ -187,6 +188,28 @@ def test_gap_causes_one_backup(host, cause):
 
     assert (uploads(host).count("db"), host.replayed(host.newest_backup)) == (2, "fg")
     assert (status.get("gap"), status["uploaded_until"]) == (None, host.now)
+
+
+def test_v2_keys_fail_the_backup_job_but_not_the_archive(host, monkeypatch):
+    host.save("c")
+    purge(host)
+    monkeypatch.setattr(scheduled_backup, "may_have_v2_keys", lambda _version: True)
+    monkeypatch.setattr(scheduled_backup, "read_v2_keys", lambda *_directories: ("/old",))
+
+    host.save("", "f", "g")
+
+    assert host.replayed(host.newest_backup) == "fg"
+    assert "/old" in read_last_run(str(host.backups))["error"]
+
+
+def test_backup_whose_upload_is_interrupted_closes_no_gap(host, monkeypatch):
+    complete = host.save("c")["uploaded_until"]
+    purge(host)
+    monkeypatch.setattr(scheduled_backup, "copy_offsite", lambda *_arguments: signal.raise_signal(signal.SIGTERM))
+
+    status = host.save("", exit_code=1)
+
+    assert (bool(status["gap"]), status["uploaded_until"]) == (True, complete)
 
 
 def test_first_run_does_not_continue_the_backup_of_an_earlier_cluster(host):

@@ -140,6 +140,14 @@ def test_backup_without_the_v2_keys_is_kept_but_fails(tmp_path, monkeypatch, set
     assert bool(status["error"]) is bool(exit_code)
 
 
+@pytest.mark.parametrize(("settings", "exit_code"), [({"serves_v2": True}, 1), ({}, 0)])
+def test_unreadable_v2_keys_fail_a_backup_if_they_are_served(tmp_path, monkeypatch, capsys, settings, exit_code):
+    assert run_job(tmp_path, monkeypatch, data_dir=str(tmp_path / "unreadable"), **settings) == exit_code
+
+    assert job_status.read_last_run(str(tmp_path))["newest"]
+    assert "v2" in capsys.readouterr().err
+
+
 def test_the_default_retention_survives_a_burst_of_backups(tmp_path, monkeypatch):
     earlier = [store(tmp_path, days).path for days in range(1, 10)]
     assert [run_job(tmp_path, monkeypatch) for _run in range(9)] == [0] * 9

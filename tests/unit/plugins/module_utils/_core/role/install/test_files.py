@@ -164,6 +164,11 @@ def test_a_scheduled_backup_uses_credentials_that_the_service_user_can_read(tls,
     assert (found.get("client_cert"), found.get("client_key")) == credentials
 
 
+@pytest.mark.parametrize("is_enabled", [False, True])
+def test_a_scheduled_backup_knows_whether_the_v2_api_is_served(is_enabled):
+    assert backup_config(Run(settings={"enable-v2": is_enabled}).context())["serves_v2"] is is_enabled
+
+
 @pytest.mark.parametrize(("explicit", "expected"), [([], f"{PKI}/ca.crt"), (["host_ca_cert"], "/old/ca.pem")])
 def test_a_scheduled_backup_does_not_keep_a_discovered_ca_file(explicit, expected):
     run = Run("adopt", host_ca_cert="/old/ca.pem", explicit=explicit)

@@ -1,0 +1,55 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides whether a snapshot leaves out keys of etcd's v2 API."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Text, advise
+from ..refusals.refusal import Refusal
+
+_ACCEPT = terms.accept(codes.V2_KEYS)
+
+
+class V2Keys(t.NamedTuple):
+    """The first few v2 keys, or None if they cannot be read. `is_served` means that the v2 API is known to be on."""
+
+    names: t.Collection[str] | None
+    is_served: bool = False
+
+    @property
+    def text(self) -> str:
+        """A phrase for the keys that a snapshot leaves out. Empty if nothing indicates any."""
+        if self.names:
+            return f"the v2 keys, such as {', '.join(sorted(self.names))}"
+        if self.names is None and self.is_served:
+            return "any v2 keys, which cannot be read"
+        return ""
+
+    @property
+    def warnings(self) -> list[str]:
+        """A warning if the keys are unknown."""
+        if self.names is not None:
+            return []
+        return ["A snapshot contains only v3 data. Whether there are v2 keys could not be determined."]
+
+
+def combined(members: t.Sequence[V2Keys]) -> V2Keys:
+    """Returns the v2 keys of a cluster. They are unknown only if they are unknown for every member."""
+    known = [member.names for member in members if member.names is not None]
+    names = {name for names in known for name in names} if known else None
+    return V2Keys(names, any(member.is_served for member in members))
+
+
+def v2_keys_left_out(message: str, consent: Text = _ACCEPT) -> Refusal:
+    """Returns the refusal to do without v2 keys, which no snapshot has. `consent` says how to accept that."""
+    step = advise(
+        "Export those that you need from a running member (GET /v2/keys/?recursive=true), which needs no quorum. To "
+        "continue without them, use {}.",
+        consent,
+    )
+    return Refusal(codes.V2_KEYS, message, step)
