@@ -765,6 +765,8 @@ releases:
         expiring, instead of retrying without end.
       - etcd_backup - refuse with ``masked_result`` instead of storing a name or record
         in which Ansible has masked a password.
+      - etcd_cluster_info - report an unreachable peer URL also in the first seconds
+        after a member has started.
       - etcd_data_dir_snapshot - give the snapshot the member's last Raft index, so
         that a replay skips no entry.
       - etcd_snapshot_restore - refuse with ``leases_may_be_expired`` to restore keys

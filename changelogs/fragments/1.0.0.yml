@@ -26,6 +26,7 @@ security_fixes:
   - etcd_backup - an empty list of recipients, which a template can yield, does not turn encryption off. Add the option ``allow_plaintext``.
   - The error for an invalid off-site command does not show its arguments.
 bugfixes:
+  - etcd_cluster_info - report an unreachable peer URL also in the first seconds after a member has started.
   - restore - refuse the target ``end`` if no WAL can be read, instead of taking the backup for the latest state.
   - Refuse with ``would_not_start`` to stop a member whose database ends before its Raft snapshot (etcd issue 21636).
   - Refuse an oversized file, a FIFO or a deeply nested directory with ``limit_exceeded``, instead of exhausting the memory, hanging or crashing.

@@ -16,6 +16,7 @@ description:
   - If authentication is enabled, the member list requires a login, which is impossible without a quorum. In this case,
     the module refuses with V(no_quorum) and returns the unauthenticated status of each endpoint in RV(endpoints).
   - If there is a quorum, it compares the members' revisions, which finds a member that has skipped or repeated writes.
+  - In the first seconds after a member has started, it waits for etcd's first probes of the peer URLs.
   - If a member's metrics show slow disk syncs, it watches that disk for up to 12 seconds. To cause a sync, it may list
     the alarms, which writes a Raft entry and changes no data.
   - With O(desired_members), it also returns a safe plan from the current to the desired membership.
@@ -592,7 +593,7 @@ def main() -> None:
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
-    run_module(module, describe_cluster)
+    run_module(module, describe_cluster, awaits_probes=True)
 
 
 if __name__ == "__main__":

@@ -75,9 +75,10 @@ def describe_cluster(
     count_keys: bool = False,
     expires_within_days: float = 30.0,
     desired_members: t.Sequence[DesiredMemberData] | None = None,
+    awaits_probes: bool = False,
     context: str = MODULE,
 ) -> ClusterInfo:
-    """Returns the cluster state.
+    """Returns the cluster state. The role needs no `awaits_probes`, because its hosts test the peer URLs themselves.
 
     Raises EtcdError, InvalidEndpoint, and Refused if the desired members are invalid or login is impossible.
     """
@@ -85,7 +86,7 @@ def describe_cluster(
     access = connection_of(connection)
     requested: _Requested = {}
     with EndpointPool(access) as pool:
-        cluster = _observe_in_detail(pool)
+        cluster = _observe_in_detail(pool, awaits_probes)
         revision_findings = compare_revisions(pool, cluster)
         comparison = compare_keyspaces(pool, cluster) if hash else None
         if count_keys:
@@ -105,10 +106,10 @@ def describe_cluster(
     return _cluster_info(cluster, problems, requested, context)
 
 
-def _observe_in_detail(pool: EndpointPool) -> Cluster:
+def _observe_in_detail(pool: EndpointPool, awaits_probes: bool) -> Cluster:
     """Returns the cluster state, including broken peer links, metrics and slow disks."""
     try:
-        cluster = observe(pool, all_links=True)
+        cluster = observe(pool, all_links=True, awaits_probes=awaits_probes)
     except Refused as refused:
         raise explain_login_refusal(pool, refused) from None
     return with_slow_disks(pool, with_metrics(pool, with_broken_links_probed(pool, cluster)))

@@ -34,15 +34,7 @@ def join_with_client_port(cluster: Cluster) -> Member:
     host = cluster.spare()
     register_and_start(cluster, host.client_url, host)
     cluster.leader.gateway.member_promote(host.member_id)
-    # Until etcd has recorded its first probe, the metrics may look like those of a working connection.
-    probed = f'etcd_network_peer_round_trip_time_seconds_count{{To="{host.member_id:x}"}}'
-    waiting.until("a probe of the new member", lambda: None if probed in metrics(cluster.leader) else "none so far")
     return host
-
-
-def metrics(member: Member) -> str:
-    _status, body = member.gateway.get("/metrics", 5)
-    return body
 
 
 def info(cluster: Cluster):

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..._core.state import link_evidence
-from ..._core.state.model import SUSPECT, Cluster
+from ..._core.state.model import SUSPECT, UNTESTED, Cluster
 from ..._core.state.transfers import transfers_of
 from ..._core.state.votes import lost_votes
 from .endpoint_pool import EndpointPool
@@ -18,11 +18,14 @@ POLL_SECONDS = 0.2
 TIMEOUT_SECONDS = link_evidence.PROBE_SECONDS + link_evidence.STREAM_SECONDS
 
 
-def is_undecided(cluster: Cluster, all_links: bool) -> bool:
+def is_undecided(cluster: Cluster, all_links: bool, awaits_probes: bool) -> bool:
     """Returns whether more metrics readings are needed to tell if two followers are disconnected.
 
-    With `all_links`, a link that may be broken in only one direction needs more readings too.
+    With `all_links`, a link that may be broken in only one direction needs more readings too. With
+    `awaits_probes`, so does a link that etcd has yet to probe.
     """
+    if awaits_probes and any(link.state == UNTESTED and not link.has_connected for link in cluster.links):
+        return True
     is_suspect = all_links and any(link.state == SUSPECT for link in cluster.links)
     return is_suspect or link_evidence.may_hide_disconnected_pair(cluster)
 

@@ -26,7 +26,12 @@ _TOKEN_ERRORS = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.TIMEOUT, err
 MAX_OBSERVATIONS = 3
 
 
-def observe(pool: EndpointPool, all_links: bool = False, on_wait: t.Callable[[Cluster], None] | None = None) -> Cluster:
+def observe(
+    pool: EndpointPool,
+    all_links: bool = False,
+    on_wait: t.Callable[[Cluster], None] | None = None,
+    awaits_probes: bool = False,
+) -> Cluster:
     """Returns the current state of the cluster.
 
     The known endpoints and the listed members are queried in parallel, within one request timeout. Raises EtcdError if
@@ -34,7 +39,8 @@ def observe(pool: EndpointPool, all_links: bool = False, on_wait: t.Callable[[Cl
     token, which takes up to one more request timeout.
 
     If two followers seem unable to reach each other, this is repeated for some seconds to confirm it. With `all_links`,
-    the same applies to a link in one direction. `on_wait` is called before each repetition.
+    the same applies to a link in one direction, and with `awaits_probes` to a new link, which looks intact until etcd's
+    first probe. `on_wait` is called before each repetition.
     """
     cluster = _observe_members(pool)
     member_ids = _ids_for_link_check(cluster, all_links)
@@ -49,7 +55,7 @@ def observe(pool: EndpointPool, all_links: bool = False, on_wait: t.Callable[[Cl
 
     cluster = links.with_links(pool, cluster, member_ids)
     deadline = pool.clock.monotonic() + links.TIMEOUT_SECONDS
-    while links.is_undecided(cluster, all_links) and pool.clock.monotonic() < deadline:
+    while links.is_undecided(cluster, all_links, awaits_probes) and pool.clock.monotonic() < deadline:
         pool.clock.sleep(links.POLL_SECONDS)
         if on_wait is not None:
             on_wait(cluster)

@@ -5,6 +5,7 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import PeerCounters
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_cluster_info import describe_cluster
 
 from tests.unit.plugins.module_utils._module.scripted_tasks import call_on, cluster_of, run_task
@@ -29,3 +30,18 @@ def test_concerns_are_warnings_only_for_the_module():
     for run in (for_module, for_role):
         assert "even_size" in [concern["code"] for concern in run["concerns"]]
     assert (bool(for_module.warnings), bool(for_role.warnings)) == (True, False)
+
+
+@pytest.mark.parametrize("round_trip", [0, 0.001])
+def test_new_link_is_judged_after_its_first_probe(round_trip):
+    cluster = cluster_of(2)
+    probed_at = cluster.clock.now + 3
+
+    def link(_source, _target):
+        return PeerCounters(True, 0, 0) if cluster.clock.now < probed_at else PeerCounters(True, 1, round_trip)
+
+    cluster.link = link
+    run = run_task("etcd_cluster_info", cluster)
+
+    assert cluster.clock.now >= probed_at
+    assert ("peer_url_unreachable" in [finding["code"] for finding in run["findings"]]) is (round_trip == 0)
