@@ -18,16 +18,30 @@ POLL_SECONDS = 0.2
 TIMEOUT_SECONDS = link_evidence.PROBE_SECONDS + link_evidence.STREAM_SECONDS
 
 
-def is_undecided(cluster: Cluster, all_links: bool, awaits_probes: bool) -> bool:
+def is_undecided(cluster: Cluster, all_links: bool) -> bool:
     """Returns whether more metrics readings are needed to tell if two followers are disconnected.
 
-    With `all_links`, a link that may be broken in only one direction needs more readings too. With
-    `awaits_probes`, so does a link that etcd has yet to probe.
+    With `all_links`, a link that may be broken in only one direction needs more readings too.
     """
-    if awaits_probes and any(link.state == UNTESTED and not link.has_connected for link in cluster.links):
-        return True
     is_suspect = all_links and any(link.state == SUSPECT for link in cluster.links)
     return is_suspect or link_evidence.may_hide_disconnected_pair(cluster)
+
+
+def with_probed_links(pool: EndpointPool, cluster: Cluster, member_ids: tuple[int, ...]) -> Cluster:
+    """Returns the cluster after etcd's first probe of each new link, which looks intact until then.
+
+    Reads only the metrics again, so that an unresponsive endpoint adds no delay.
+    """
+    deadline = pool.clock.monotonic() + TIMEOUT_SECONDS
+    while _has_unprobed_link(cluster) and pool.clock.monotonic() < deadline:
+        pool.clock.sleep(POLL_SECONDS)
+        cluster = with_links(pool, cluster, member_ids)
+    return cluster
+
+
+def _has_unprobed_link(cluster: Cluster) -> bool:
+    undecided = (link for link in cluster.links if link.state in (SUSPECT, UNTESTED))
+    return any(link.is_active and not link.has_connected for link in undecided)
 
 
 def with_links(pool: EndpointPool, cluster: Cluster, member_ids: tuple[int, ...]) -> Cluster:

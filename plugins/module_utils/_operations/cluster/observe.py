@@ -39,8 +39,8 @@ def observe(
     token, which takes up to one more request timeout.
 
     If two followers seem unable to reach each other, this is repeated for some seconds to confirm it. With `all_links`,
-    the same applies to a link in one direction, and with `awaits_probes` to a new link, which looks intact until etcd's
-    first probe. `on_wait` is called before each repetition.
+    the same applies to a link in one direction. `on_wait` is called before each repetition. `awaits_probes` also waits
+    until etcd has probed each new link.
     """
     cluster = _observe_members(pool)
     member_ids = _ids_for_link_check(cluster, all_links)
@@ -54,8 +54,10 @@ def observe(
     from . import links  # pylint: disable=import-outside-toplevel
 
     cluster = links.with_links(pool, cluster, member_ids)
+    if awaits_probes:
+        cluster = links.with_probed_links(pool, cluster, member_ids)
     deadline = pool.clock.monotonic() + links.TIMEOUT_SECONDS
-    while links.is_undecided(cluster, all_links, awaits_probes) and pool.clock.monotonic() < deadline:
+    while links.is_undecided(cluster, all_links) and pool.clock.monotonic() < deadline:
         pool.clock.sleep(links.POLL_SECONDS)
         if on_wait is not None:
             on_wait(cluster)
