@@ -45,6 +45,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
     present,
     promoted,
     reached,
+    unstarted,
     url,
     verdict,
     voters,
@@ -181,14 +182,18 @@ def test_leadership_moves_only_before_the_leader_leaves(situation):
 
 @settings(max_examples=2 * settings().max_examples)
 @given(situations())
+@example((cluster(*voters(3), dead("m4"), leader="m1"), absent("m2")))
 def test_planning_again_after_a_plan_is_applied_finds_nothing_to_do(situation):
-    """The exception is a duplicate name, which can make the goal ambiguous after its target is removed."""
+    """After a removal, the goal may seem to mean another member: one with the same name, or one that is down."""
     observed, goal = situation
     steps = steps_of(observed, goal)
     if not steps:
         return
     *_, (_step, _before, applied) = each_step(observed, steps)
     again = plan(applied, goal)
+    if isinstance(again, Refusal) and again.code == "member_may_remain":
+        assert steps[-1].action == REMOVE
+        again = plan(applied, replace(goal, accept=goal.accept | {again.code}))
     if isinstance(again, Refusal):
         assert again.code == "ambiguous_identity"
         assert sum(1 for member in observed.members if member.name and member.name == goal.identity.name) > 1
@@ -213,13 +218,15 @@ def test_plan_is_complete_deterministic_and_order_independent(situation, rng: ra
 
 
 @given(situations(), st.sets(st.sampled_from(sorted(CODES))))
+@example((cluster(healthy("m1"), unstarted(2)), present("m2", [url(2)])), set())
 def test_accept_overrides_only_acceptable_codes(situation, codes):
     observed, goal = situation
     found = plan(observed, replace(goal, accept=frozenset(codes)))
     if isinstance(found, Refusal):
         assert found.code not in codes & set(ACCEPTABLE)
     else:
-        assert observed.has_quorum
+        # The repeated addition of a member whose start restores quorum changes nothing.
+        assert observed.has_quorum or (found.steps == () and not found.target.is_started)
         assert all(keeps_a_voter(*row) for row in each_step(observed, found.steps))
 
 
