@@ -12,10 +12,10 @@ import typing as t
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.names import HOST, parse_backup_name, taker_name
 from .._core.backup.snapshots import Snapshot, host_retention
-from .._core.backup.v2_keys import V2Keys, v2_keys_left_out
+from .._core.backup.v2_keys import left_out_text, unknown_warnings, v2_keys_left_out
 from .._core.refusals import terms
 from .._core.refusals.advice import advise
-from .._core.state.model import hex_id
+from .._core.state.model import V2Keys, hex_id
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .._core.state.versions import may_have_v2_keys
 from .._operations.archive.directory import lock_directory, remove_orphans
@@ -95,10 +95,11 @@ class Backup(Job):
         if self.settings["accepts_v2_keys"] or not (data_dir and may_have_v2_keys(snapshot.cluster_version)):
             return
         keys = V2Keys(read_v2_keys(data_dir, self.settings["wal_dir"]), self.settings["serves_v2"])
-        if keys.text:
-            message = f"the backup was saved, but contains only v3 data, and lacks {keys.text}"
+        left_out = left_out_text(keys)
+        if left_out:
+            message = f"the backup was saved, but contains only v3 data, and lacks {left_out}"
             raise Refused(v2_keys_left_out(message, _V2_CONSENT))
-        self.warnings += keys.warnings
+        self.warnings += unknown_warnings(keys)
 
     def _apply_retention(self, snapshot: Snapshot) -> None:
         """Deletes the outdated backups beside a new snapshot, unless its restore rehearsal has failed."""

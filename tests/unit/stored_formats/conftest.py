@@ -10,7 +10,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.v2_keys import V2Keys
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import V2Keys
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import etcd_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._module import scheduled_backup, scheduled_jobs
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot as snapshot_operation

@@ -12,8 +12,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..._core.backup.v2_keys import V2Keys
-from ..._core.state.model import EndpointHealth, EndpointMetrics, Histogram, Reading
+from ..._core.state.model import EndpointHealth, EndpointMetrics, Histogram, Reading, V2Keys
 from ..._formats.prometheus_text import Sample, parse_samples
 from .. import errors
 from ..rpcs import HTTP_ENDPOINTS

@@ -11,31 +11,31 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Text, advise
 from ..refusals.refusal import Refusal
+from ..state.model import V2Keys
 
 _ACCEPT = terms.accept(codes.V2_KEYS)
 
 
-class V2Keys(t.NamedTuple):
-    """The first few v2 keys, or None if they cannot be read. `is_served` means that the v2 API is known to be on."""
+def left_out_text(keys: V2Keys) -> str:
+    """Returns a phrase for the v2 keys that a snapshot leaves out. Empty if nothing indicates any."""
+    if keys.names:
+        return f"the v2 keys, such as {', '.join(sorted(keys.names))}"
+    if keys.names is None and keys.is_served:
+        return "any v2 keys, which cannot be read"
+    return ""
 
-    names: t.Collection[str] | None
-    is_served: bool = False
 
-    @property
-    def text(self) -> str:
-        """A phrase for the keys that a snapshot leaves out. Empty if nothing indicates any."""
-        if self.names:
-            return f"the v2 keys, such as {', '.join(sorted(self.names))}"
-        if self.names is None and self.is_served:
-            return "any v2 keys, which cannot be read"
-        return ""
+def unknown_warnings(keys: V2Keys) -> list[str]:
+    """Returns a warning if the v2 keys are unknown."""
+    if keys.names is not None:
+        return []
+    return ["A snapshot contains only v3 data. Whether there are v2 keys could not be determined."]
 
-    @property
-    def warnings(self) -> list[str]:
-        """A warning if the keys are unknown."""
-        if self.names is not None:
-            return []
-        return ["A snapshot contains only v3 data. Whether there are v2 keys could not be determined."]
+
+def check_no_v2_keys(keys: V2Keys) -> Refusal | None:
+    """Refuses to take a snapshot that would leave out v2 keys."""
+    text = left_out_text(keys)
+    return v2_keys_left_out(f"a snapshot contains only v3 data, and would lack {text}") if text else None
 
 
 def combined(members: t.Sequence[V2Keys]) -> V2Keys:

@@ -90,6 +90,13 @@ class Status:
     errors: tuple[str, ...] = ()
 
 
+class V2Keys(t.NamedTuple):
+    """The first few v2 keys, or None if they cannot be read. `is_served` means that the v2 API is known to be on."""
+
+    names: t.Collection[str] | None
+    is_served: bool = False
+
+
 class EndpointHealth(t.NamedTuple):
     """A member's health according to its unauthenticated endpoints (etcd server/etcdserver/api/etcdhttp).
 

@@ -17,7 +17,7 @@ from ..._client.gateway.http_endpoints import list_v2_keys
 from ..._core.backup.agreement import Sample, Verdict, agreement_warnings, check_current, judge
 from ..._core.backup.snapshot_refusals import no_intact_copy, unusable_path, without_quorum
 from ..._core.backup.snapshots import Snapshot, snapshot_sources
-from ..._core.backup.v2_keys import combined, v2_keys_left_out
+from ..._core.backup.v2_keys import check_no_v2_keys, combined, unknown_warnings
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster, Member, hex_id
 from ..._core.state.versions import may_have_v2_keys
@@ -221,9 +221,10 @@ def _require_no_v2_keys(pool: EndpointPool, cluster: Cluster, members: t.Iterabl
     listings = [list_v2_keys(url, pool.connection, pool.connection.request_timeout) for url in urls]
     # Each member has its own setting for the v2 API.
     keys = combined([listing for listing in listings if listing.is_served] or listings)
-    if keys.text:
-        raise Refused(v2_keys_left_out(f"a snapshot contains only v3 data, and would lack {keys.text}"))
-    return tuple(keys.warnings)
+    refusal = check_no_v2_keys(keys)
+    if refusal:
+        raise Refused(refusal)
+    return tuple(unknown_warnings(keys))
 
 
 def _require_writable(path: str) -> None:

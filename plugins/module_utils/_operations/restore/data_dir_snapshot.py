@@ -21,10 +21,10 @@ from ..._core.backup.later_writes import DATABASE, KnownState, later_writes_refu
 from ..._core.backup.restore_checks import data_in_use
 from ..._core.backup.snapshots import Snapshot
 from ..._core.backup.survivors import describe_database_loss, unusable_directory
-from ..._core.backup.v2_keys import V2Keys, v2_keys_left_out
+from ..._core.backup.v2_keys import check_no_v2_keys, unknown_warnings
 from ..._core.refusals.refusal import V2_KEYS
 from ..._core.state.data_directory import DataDirectory, Replay
-from ..._core.state.model import Member, hex_id_or_none
+from ..._core.state.model import Member, V2Keys, hex_id_or_none
 from ..._core.state.versions import may_have_v2_keys
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_content import DatabaseContent
@@ -87,8 +87,8 @@ class _Source(t.NamedTuple):
     def warnings(self) -> list[str]:
         """Warnings about the writes that the snapshot may lack."""
         if self.replay.is_complete:
-            return self.v2_keys.warnings
-        return [describe_database_loss(replace(self.found, replay=self.replay)), *self.v2_keys.warnings]
+            return unknown_warnings(self.v2_keys)
+        return [describe_database_loss(replace(self.found, replay=self.replay)), *unknown_warnings(self.v2_keys)]
 
 
 def save_stopped_member(
@@ -146,8 +146,9 @@ def _require_source(member: StoppedMember, path: str, may_be_running: bool) -> _
     source = _Source(directory, directory.replay, v2_keys) if directory.replay else None
     if source is None or not (member.database_only or (directory.is_recoverable and source.local_member)):
         raise Refused(unusable_directory(member.data_dir, directory))
-    if v2_keys.text:
-        raise Refused(v2_keys_left_out(f"a snapshot contains only v3 data, and would lack {v2_keys.text}"))
+    refusal = check_no_v2_keys(v2_keys)
+    if refusal:
+        raise Refused(refusal)
     for destination in (os.path.join(member.data_dir, _WORK_DIRECTORY), path):
         require_disk_space(destination, max_copy_size(source.replay))
     return source

@@ -12,12 +12,13 @@ from __future__ import annotations
 
 import typing as t
 
-from ...backup.v2_keys import V2Keys, combined, v2_keys_left_out
+from ...backup.v2_keys import combined, left_out_text, v2_keys_left_out
 from ...diagnosis.observation import Copy
 from ...records.disposal import Disposal, StoredData
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
 from ...state.hosts import DATA
+from ...state.model import V2Keys
 from ...state.sizes import size_text
 from ..run.group import serves_v2
 from ..run.pending import has_quorum
@@ -224,7 +225,8 @@ def may_continue_after_failed_backup(run: Run, is_saved: bool, code: str) -> boo
 
 def v2_keys_text(run: Run, data_by_host: DataByHost) -> str:
     """Returns a phrase that names the v2 keys in the hosts' data, or an empty string if there are none."""
-    return combined([V2Keys(data["v2_keys"], serves_v2(run.of(host))) for host, data in data_by_host.items()]).text
+    members = [V2Keys(data["v2_keys"], serves_v2(run.of(host))) for host, data in data_by_host.items()]
+    return left_out_text(combined(members))
 
 
 def _lost_v2_keys_text(run: Run, disposal: Disposal) -> str:

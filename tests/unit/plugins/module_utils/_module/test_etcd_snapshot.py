@@ -9,7 +9,7 @@ import os
 from unittest import mock
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.v2_keys import V2Keys
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import V2Keys
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import etcd_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot as snapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
