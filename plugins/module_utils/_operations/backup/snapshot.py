@@ -214,13 +214,14 @@ def _sample(member: Member, snapshot: Snapshot, descriptor: int, earlier: t.Sequ
 
 
 def _require_no_v2_keys(pool: EndpointPool, cluster: Cluster, members: t.Iterable[Member]) -> tuple[str, ...]:
-    """Raises Refused if the members' v2 API has keys, or hides them. Returns a warning if no member has answered."""
+    """Raises Refused if the members' v2 API has keys, or hides them. Returns a warning if that is unknown."""
     if not any(map(may_have_v2_keys, cluster.versions)):
         return ()
     urls = [t.cast("Endpoint", pool.member(member.member_id)).url for member in members]
     listings = [list_v2_keys(url, pool.connection, pool.connection.request_timeout) for url in urls]
-    # Each member has its own setting for the v2 API.
-    keys = combined([listing for listing in listings if listing.is_served] or listings)
+    # Each member has its own setting for the v2 API, so one that has not answered may be the only one that serves it.
+    served = [listing for listing in listings if listing.is_served]
+    keys = combined(served or [listing for listing in listings if listing.names is None] or listings)
     refusal = check_no_v2_keys(keys)
     if refusal:
         raise Refused(refusal)

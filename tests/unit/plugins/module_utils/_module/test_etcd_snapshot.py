@@ -90,7 +90,9 @@ def list_v2_keys(monkeypatch, listings=(V2_UNANSWERED, V2_OFF, V2_LISTED)):
     [
         ([V2_OFF, V2_HIDDEN], "v2_keys", False),
         ([V2_HIDDEN, V2_EMPTY], None, False),
-        ([V2_UNANSWERED, V2_OFF], None, False),
+        ([V2_UNANSWERED, V2_EMPTY], None, False),
+        ([V2_OFF], None, False),
+        ([V2_UNANSWERED, V2_OFF], None, True),
         ([V2_UNANSWERED], None, True),
     ],
 )
