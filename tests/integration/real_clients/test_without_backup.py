@@ -53,6 +53,11 @@ def create(site, kind, name, namespace="default", version="v1", **fields):
     return json.loads(site.kubectl(f"create -n {namespace} --filename - --output json", json.dumps(manifest)))
 
 
+def storage_of_class(name):
+    """Without a class of its own, a released volume could be bound to a pending claim of another test."""
+    return {"accessModes": ["ReadWriteOnce"], "storageClassName": name}
+
+
 def revision_of(site, key):
     answer = json.loads(site.shell("etcd1", f"etcdctl.sh get {key} --write-out json"))
     return answer["kvs"][0]["mod_revision"] if "kvs" in answer else None
@@ -95,8 +100,7 @@ def test_a_definition_returns_with_its_resources_and_their_dependents(site):
 def test_a_restored_object_takes_no_address_port_or_volume_of_a_newer_one(site):
     space = Namespace(site.api_server, "taken")
     space.create()
-    # Without a class of its own, the released volume could be bound to a pending claim of another test.
-    storage = {"accessModes": ["ReadWriteOnce"], "storageClassName": "taken"}
+    storage = storage_of_class("taken")
     volume = {**storage, "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/data"}}
     claim = {**storage, "resources": {"requests": {"storage": "1Gi"}}, "volumeName": "disk"}
     create(site, "PersistentVolume", "disk", spec=volume)
@@ -138,7 +142,7 @@ def test_a_restored_object_takes_no_address_port_or_volume_of_a_newer_one(site):
 def test_the_rest_creates_no_empty_claim_in_place_of_an_omitted_one(site):
     space = Namespace(site.api_server, "stateful")
     space.create()
-    storage = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
+    storage = storage_of_class("stateful")
     claim = {**storage, "resources": {"requests": {"storage": "1Gi"}}}
     pod = {"containers": [{"name": "main", "image": "never-pulled"}]}
     disks = ("of-set", "of-pod")
