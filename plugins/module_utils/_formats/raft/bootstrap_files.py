@@ -11,6 +11,8 @@ cluster's members in the database. The WAL can also revoke leases, which etcdutl
 from __future__ import annotations
 
 import hashlib
+import io
+import itertools
 import json
 import struct
 import typing as t
@@ -103,10 +105,16 @@ def initial_wal(cluster: NewCluster, name: str, revoked_leases: t.Sequence[int] 
         (_STATE, _hard_state(cluster, last)),
         (_SNAPSHOT, encode("SnapshotRecord", {"index": last, "term": _TERM, "conf_state": _conf_state(cluster)})),
     ]
-    if revoked_leases:
-        records += [(_ENTRY, _revoke_entry(index, lease_id)) for index, lease_id in enumerate(revoked_leases, last + 1)]
-        records.append((_STATE, _hard_state(cluster, last + len(revoked_leases))))
-    return new_wal(cluster.member(name).member_id, cluster.cluster_id, records)
+    content = itertools.chain(records, _revocations(cluster, revoked_leases))
+    return new_wal(cluster.member(name).member_id, cluster.cluster_id, content)
+
+
+def _revocations(cluster: NewCluster, lease_ids: t.Sequence[int]) -> t.Iterator[tuple[int, bytes]]:
+    """Yields the WAL records that revoke the leases, and the one that commits them."""
+    for index, lease_id in enumerate(lease_ids, cluster.raft_index + 1):
+        yield _ENTRY, _revoke_entry(index, lease_id)
+    if lease_ids:
+        yield _STATE, _hard_state(cluster, cluster.raft_index + len(lease_ids))
 
 
 def new_wal(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, bytes]] = ()) -> bytes:
@@ -114,21 +122,20 @@ def new_wal(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, byte
 
     Without content, it is the WAL that etcd creates when it joins a cluster (server/storage/wal/wal.go Create).
     """
-    records = [
+    header = [
         (_CHECKSUM, b""),
         (_METADATA, encode("Metadata", {"NodeID": member_id, "ClusterID": cluster_id})),
         (_SNAPSHOT, encode("SnapshotRecord", {"index": 0, "term": 0})),
-        *content,
     ]
     checksum = 0
-    frames = []
-    for kind, data in records:
+    segment = io.BytesIO()
+    for kind, data in itertools.chain(header, content):
         checksum = crc32c(data, checksum)
         record: dict[str, t.Any] = {"type": kind, "crc": checksum}
         if data:
             record["data"] = data
-        frames.append(encode_frame(encode("Record", record)))
-    return b"".join(frames)
+        segment.write(encode_frame(encode("Record", record)))
+    return segment.getvalue()
 
 
 def initial_snapshot(cluster: NewCluster) -> tuple[str, bytes]:

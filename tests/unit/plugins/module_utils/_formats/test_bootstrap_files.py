@@ -7,6 +7,8 @@ makes of it, is in the integration tests.
 
 from __future__ import annotations
 
+import tracemalloc
+
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import (
     initial_snapshot,
     initial_wal,
@@ -41,6 +43,18 @@ def test_the_log_begins_with_all_members():
     found = read_wal([("the log", [log])])
     assert (found.commit, found.last_index, found.snapshots) == (3, 3, ((0, 0), (1, 3)))
     assert [change.member.name for change in found.changes] == ["n2", "n3", "n1"]
+
+
+def test_revocations_are_committed_and_take_little_more_memory_than_the_log():
+    tracemalloc.start()
+    try:
+        log = initial_wal(CLUSTER, "n1", range(1, 2001))
+        _current, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    found = read_wal([("the log", [log])])
+    assert (found.commit, found.last_index) == (2003, 2003)
+    assert peak < 2 * len(log)
 
 
 def test_the_snapshot_names_all_members():
