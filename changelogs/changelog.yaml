@@ -687,8 +687,8 @@ releases:
         instead of ``archive_behind`` if its uploads fail. To replay with a program
         named ``download``, give its path.
       - 'Expect ``state: promoted`` to fail for an unhealthy voting member.'
-      - Expect a backup without quorum to be saved as stale, and to fail. If the cluster
-        has v2 keys, accept ``v2_keys`` for all backups and snapshots.
+      - Expect a backup without quorum to be saved as stale, and to fail. If v2 keys
+        exist or are unreadable, accept ``v2_keys`` for all backups and snapshots.
       - For a member name that is also another member's host, use the ID or accept
         ``ambiguous_name``.
       - Give a Raft index instead of ``etcd_cluster_restore_until=end`` to leave out
@@ -761,6 +761,8 @@ releases:
         if the snapshot lacks v2 keys, unless ``v2_keys`` is accepted.
       - The role's results are no longer corrupted by a password that occurs in them,
         so it also accepts one that occurs in a member's name or URL.
+      - The test bed's writer keeps writing when the cluster or the machine is slower
+        than its rate.
       - etcd_alarm, etcd_defrag, etcd_downgrade - fail if the membership lock keeps
         expiring, instead of retrying without end.
       - etcd_backup - refuse with ``masked_result`` instead of storing a name or record
@@ -837,4 +839,4 @@ releases:
         not turn encryption off. Add the option ``allow_plaintext``.
     fragments:
     - 1.0.0.yml
-    release_date: '2027-01-08'
+    release_date: '2027-01-09'

@@ -54,3 +54,4 @@ bugfixes:
   - etcd_data_dir_snapshot - give the snapshot the member's last Raft index, so that a replay skips no entry.
   - Clusters that share a backup directory do not hide each other's failures and newest backup.
   - Creating the CAs keeps an existing ``.gitignore``, and hides no other files from git.
+  - The test bed's writer keeps writing when the cluster or the machine is slower than its rate.

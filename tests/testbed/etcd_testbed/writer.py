@@ -64,7 +64,7 @@ class Report:
 
     acknowledged: int
     failed: int
-    """Puts that were not acknowledged by their deadline. They may still have been applied."""
+    """Puts for which no attempt that began before their deadline succeeded. They may still have been applied."""
     lost: int
     """Acknowledged writes that some voter does not have."""
     longest_gap: float
@@ -210,12 +210,13 @@ class Writer:
         """Writes a key, retrying until its deadline. Returns the index of the endpoint to try first next time."""
         called = time.monotonic()
         for attempt in itertools.count(preferred):
-            seconds_left = due + self._deadline - time.monotonic()
-            if seconds_left <= 0:
+            if time.monotonic() >= due + self._deadline:
                 results.failed_at.append(due - self._began)
                 return attempt
             try:
-                revision = gateways[attempt % len(gateways)].put(key, "1", min(ATTEMPT_SECONDS, seconds_left))
+                # The deadline does not shorten an attempt. With a backlog, every put is close to its deadline, so all
+                # attempts would time out.
+                revision = gateways[attempt % len(gateways)].put(key, "1", ATTEMPT_SECONDS)
             except (OSError, GatewayError) as problem:
                 results.refusals[problem.message if isinstance(problem, GatewayError) else type(problem).__name__] += 1
                 time.sleep(max(PAUSE_AFTER_REFUSAL, BACKOFF_FRACTION * (time.monotonic() - called)))
