@@ -30,6 +30,8 @@ OLDEST_ON_HOSTS = {
     **dict.fromkeys(("2.20", "2.21", "2.22"), (3, 9)),
 }
 """The oldest Python on hosts that both the modules and an ansible-core support."""
+BROKEN_ON_HOSTS = dict.fromkeys(("2.19", "2.20", "2.21"), (3, 15))
+"""The first Python on which even `ping` fails, because ansible-core patches a private function of `dataclasses`."""
 RECAP = re.compile(r"^python(?P<python>[\d.]+) +: ok=.*unreachable=(?P<unreachable>\d+) +failed=(?P<failed>\d+)", re.M)
 PASSED, FAILED, UNSUPPORTED = "passed", "failed", "unsupported"
 CELLS = {PASSED: "passed", FAILED: "**failed**", UNSUPPORTED: "–"}
@@ -39,7 +41,7 @@ TEXT = """
 
 This table covers the modules. For each combination of ansible-core, controller Python and host Python, the test adds
 and removes a member, then takes and verifies a snapshot. `make compatibility` runs it with every installed Python.
-"–" marks a combination that ansible-core does not support.
+"–" marks a combination in which Ansible runs no module.
 
 CI tests the role and the playbooks on ansible-core 2.22 with Python 3.15, and runs the role briefly with Debian 12's
 `ansible-core` package. `make test-all` also runs every playbook, `--limit` and a refusal on 2.14 with Python 3.9 and on
@@ -71,9 +73,16 @@ def numbers(python: str) -> tuple[int, ...]:
     return tuple(map(int, python.split(".")))
 
 
+def runs_modules(core: str, python: str) -> bool:
+    """Returns whether this ansible-core can run modules on a host with this Python."""
+    if core in BROKEN_ON_HOSTS and numbers(python) >= BROKEN_ON_HOSTS[core]:
+        return False
+    return numbers(python) >= OLDEST_ON_HOSTS[core]
+
+
 def outcomes_for(pair: Pair, pythons: Mapping[str, Path]) -> Outcomes:
     """Runs the tasks on one host per Python version."""
-    supported = {version: path for version, path in pythons.items() if numbers(version) >= OLDEST_ON_HOSTS[pair.core]}
+    supported = {version: path for version, path in pythons.items() if runs_modules(pair.core, version)}
     output = run_tasks(pair, supported)
     statuses = {
         found["python"]: PASSED if found["unreachable"] == found["failed"] == "0" else FAILED

@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
-from tools.compatibility import results
+import json
+
+from tools.compatibility import pythons, results
 
 
 def test_each_part_shows_its_latest_run_within_the_minor_version():
@@ -23,3 +25,10 @@ def test_each_part_shows_its_latest_run_within_the_minor_version():
 
 def test_the_page_matches_the_recorded_results():
     assert results.PAGE.read_text() == results.render_page(results.read())
+
+
+def test_exactly_the_combinations_in_which_ansible_runs_modules_have_a_result():
+    for pair, outcomes in json.loads(pythons.RECORD.read_text())["pairs"].items():
+        core = pair.partition("-")[0]
+        for python, outcome in outcomes.items():
+            assert pythons.runs_modules(core, python) == (outcome != pythons.UNSUPPORTED), (pair, python)
