@@ -39,15 +39,16 @@ def environment_for(release: str) -> dict[str, str]:
     }
 
 
-def command_for(part: str) -> list[str]:
-    """Omits the tests and scenarios that pin an etcd version."""
+def command_for(part: str, release: str) -> list[str]:
+    """Omits the tests and scenarios that pin an etcd version, or need a newer one."""
     if part == "molecule":
-        return ["tools.scenarios", *(scenario.name for scenario in catalogue.load() if not scenario.releases)]
+        unpinned = [scenario for scenario in catalogue.load() if not scenario.releases]
+        return ["tools.scenarios", *(scenario.name for scenario in unpinned if scenario.supports(release))]
     return ["tools.run_integration", *DIRECTORIES, "-p", "tests.support.one_release"]
 
 
-def run_part(part: str, environment: Mapping[str, str]) -> results.Result:
-    done = subprocess.run([sys.executable, "-m", *command_for(part)], env=environment, check=False)
+def run_part(part: str, release: str, environment: Mapping[str, str]) -> results.Result:
+    done = subprocess.run([sys.executable, "-m", *command_for(part, release)], env=environment, check=False)
     return {
         "collection": pythons.collection_version(),
         "date": datetime.date.today().isoformat(),
@@ -73,7 +74,7 @@ def main(arguments: Sequence[str]) -> int:
     except ReleaseMissing as missing:
         print(f"compatibility: {missing}", file=sys.stderr)
         return 1
-    ran = {part: run_part(part, environment) for part in named or PARTS}
+    ran = {part: run_part(part, release, environment) for part in named or PARTS}
     known = results.read()
     results.write({**known, release: {**known.get(release, {}), **ran}})
     print(f"recorded in {results.RECORD} and {results.PAGE}")

@@ -12,7 +12,6 @@ from collections.abc import Sequence
 
 from etcd_testbed import releases
 from etcd_testbed.backend import BackendAbsent, BackendUnavailable
-from etcd_testbed.catalogue import numbers
 from etcd_testbed.docker import backend_class
 from tests.support.sampling import FULL
 
@@ -79,7 +78,7 @@ def version_skip_reasons(scenarios: Sequence[Scenario]) -> dict[str, str]:
         try:
             for release in scenario.releases or [os.environ.get(releases.CHOICE_FOR_SCENARIOS) or None]:
                 found = releases.find(release)
-                if scenario.since and found.numbers < numbers(scenario.since):
+                if not scenario.supports(found.version):
                     reasons[scenario.name] = f"etcd {found.version} was chosen, not {scenario.since} or newer"
         except releases.ReleaseMissing as missing:
             reasons[scenario.name] = str(missing)

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
+from etcd_testbed.catalogue import numbers
 from etcd_testbed.docker import molecule_config
 from tests.support.variants import sample
 
@@ -51,6 +52,10 @@ class Scenario:
     """Whether it runs on unpatched Ansible."""
     uses_docker_driver: bool = False
     """Whether the playbooks of Molecule's Docker driver create its hosts, instead of the test bed."""
+
+    def supports(self, release: str) -> bool:
+        """Returns whether this etcd version is new enough."""
+        return not self.since or numbers(release) >= numbers(self.since)
 
     @property
     def seconds(self) -> float:

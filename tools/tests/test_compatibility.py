@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 
 from tools.compatibility import pythons, results
+from tools.compatibility.__main__ import command_for
 
 
 def test_each_part_shows_its_latest_run_within_the_minor_version():
@@ -32,3 +33,9 @@ def test_exactly_the_combinations_in_which_ansible_runs_modules_have_a_result():
         core = pair.partition("-")[0]
         for python, outcome in outcomes.items():
             assert pythons.runs_modules(core, python) == (outcome != pythons.UNSUPPORTED), (pair, python)
+
+
+def test_a_scenario_that_needs_a_newer_etcd_is_not_requested():
+    older, newer = (set(command_for("molecule", release)) for release in ("3.4.23", "3.5.8"))
+
+    assert older == newer - {"role_migrate_tls"} != newer
