@@ -33,7 +33,9 @@ def join_with_client_port(cluster: Cluster) -> Member:
     """Adds a member with its client URL as peer URL, and promotes it without the module's checks."""
     host = cluster.spare()
     register_and_start(cluster, host.client_url, host)
-    cluster.leader.gateway.member_promote(host.member_id)
+    waiting.for_change(
+        "the promotion", lambda: cluster.leader.gateway.member_promote(host.member_id), waiting.ALREADY_PROMOTED
+    )
     return host
 
 

@@ -452,6 +452,9 @@ def test_peer_urls_that_lead_nowhere_are_noticed_when_the_leader_dies(version):
             leader.gateway.member_update(follower.member_id, [f"http://127.0.0.1:{number}"])
         for follower in followers:
             follower.restart()
+            assert cluster.has_quorum_around(follower)
+            assert follower.follows_a_leader()
+            assert cluster.registered(follower)["name"] == follower.name
         cluster.put("key", "value")
         leader.kill()
         wait_leaderless(followers)

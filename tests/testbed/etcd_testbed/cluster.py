@@ -348,13 +348,13 @@ class Cluster:
         return self._request(lambda gateway: gateway.member_list(timeout=QUORUM_REQUEST_SECONDS))
 
     def registered(self, member: Member) -> dict[str, Any] | None:
-        """Looks up the member by peer URL in the member list of the first responding member."""
+        """Looks up the member in the member list of the first responding member."""
         for queried in self.live:
             try:
                 records = queried.gateway.member_list(linearizable=False, timeout=REQUEST_SECONDS)
             except (OSError, GatewayError):
                 continue
-            return next((record for record in records if member.peer_url in record["peerURLs"]), None)
+            return next((record for record in records if member.is_listed_as(record)), None)
         return None
 
     def _request(self, request: Callable[[Gateway], T]) -> T:
@@ -402,9 +402,9 @@ class Cluster:
         records = self._best_member_list(reachable)
         if not records:
             return None
-        voters = [record["peerURLs"] for record in records if not record.get("isLearner")]
-        urls = {peer.peer_url for peer in reachable}
-        return sum(any(url in urls for url in peer_urls) for peer_urls in voters) > len(voters) // 2
+        voters = [record for record in records if not record.get("isLearner")]
+        running = [peer for peer in reachable if any(map(peer.is_listed_as, voters))]
+        return len(running) > len(voters) // 2
 
     def _best_member_list(self, reachable: Iterable[Member]) -> list[dict[str, Any]]:
         """Returns the member list of a member that has a leader, or else the longest list.

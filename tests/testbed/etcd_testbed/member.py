@@ -115,6 +115,13 @@ class Member:
             self._member_id = registered["ID"]
         return self._member_id
 
+    def is_listed_as(self, record: Mapping[str, Any]) -> bool:
+        """Returns whether a record of the member list has this member's peer URL or client URL.
+
+        A member with a wrong peer URL still replicates and votes, over the connections that it opens itself.
+        """
+        return self.peer_url in record["peerURLs"] or self.client_url in record.get("clientURLs", ())
+
     def status(self) -> dict[str, Any]:
         """Returns the member's status (see :meth:`Gateway.status`). Raises ``OSError`` if it does not respond."""
         return self.gateway.status(timeout=REQUEST_SECONDS)
