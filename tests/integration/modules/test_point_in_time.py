@@ -9,6 +9,7 @@ import base64
 import contextlib
 import json
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import point_in_time
@@ -76,19 +77,24 @@ def wait_stored(cluster):
 def kill_all_with_uncommitted_deletion(cluster, key):
     """Kills every member, leaving the key's deletion only in the leader's WAL."""
     leader = cluster.leader
-    for member in cluster.followers:
-        member.kill()
+    first, last = cluster.followers
+    first.kill()
     _start, last_index = read_span(str(leader.data_dir), "")
-    # The leader steps down after an election timeout, which can be too short to start etcdctl.
-    with pytest.raises(TimeoutError):
-        leader.gateway.call("/kv/deleterange", {"key": base64.b64encode(key).decode()}, timeout=1)
 
     def missing():
         span = read_span(str(leader.data_dir), "")
         return None if span and span[1] > last_index else f"the entries {span}"
 
-    waiting.until("the deletion in the leader's WAL", missing)
-    leader.kill()
+    # A leader without a quorum steps down after an election timeout. While it is paused, that time does not run.
+    leader.pause()
+    last.kill()
+    deletion = {"key": base64.b64encode(key).decode()}
+    with ThreadPoolExecutor(1) as client:
+        request = client.submit(leader.gateway.call, "/kv/deleterange", deletion, waiting.DEADLINE_SECONDS)
+        leader.resume()
+        waiting.until("the deletion in the leader's WAL", missing)
+        leader.kill()
+    assert request.exception()
 
 
 def choose(backup, members, until="end"):
