@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from etcd_testbed import Cluster
+from etcd_testbed import Cluster, waiting
 from etcd_testbed.gateway import GatewayError
 from tests.support.differences import PROMOTION_AT_A_FOLLOWER_WITH_AUTHENTICATION, STORED_PROMOTION
 from tests.support.timing import NEVER, on_first_wait
@@ -22,7 +22,7 @@ def write(cluster: Cluster, entries: int) -> None:
     """Creates the given number of raft entries with concurrent writes."""
     leader = cluster.leader.gateway
     with ThreadPoolExecutor(30) as writers:
-        list(writers.map(lambda number: leader.put(f"key{number}", "value"), range(entries)))
+        list(writers.map(lambda number: leader.put(f"key{number}", "value", waiting.DEADLINE_SECONDS), range(entries)))
 
 
 # -- promoted ----------------------------------------------------------------------------------------------------------

@@ -29,6 +29,8 @@ from tests.support.ansible_playbook import MARK, ansible_environment, end_worker
 from tests.support.parsed_options import LOCAL_HOST, PARSE_OPTIONS
 from tests.support.step_parts import local_leases
 
+RUN_SECONDS = 300
+"""Detects a run that hangs. On a busy machine, a run on three hosts takes over a minute."""
 WORKING = "Waits in the middle"
 INSPECT = {"quorum.etcd.role_step": {"name": "hosts.inspect_briefly"}, "register": "etcd_cluster__observed"}
 
@@ -94,7 +96,7 @@ class Lab:
     def run(self, *arguments: str, **options: Any) -> tuple[int, str]:
         """A run from its beginning to its end: its exit code and what it printed."""
         process = self.start(*arguments, **options)
-        said, _none = process.communicate(timeout=60)
+        said, _none = process.communicate(timeout=RUN_SECONDS)
         return process.returncode, " ".join(said.split())
 
     @contextlib.contextmanager
@@ -214,7 +216,7 @@ def test_a_run_waits_for_another_one_if_it_may_and_says_for_whom(lab):
     process = lab.start(wait_timeout=60)
     waits = next((line for line in process.stdout if "Waiting for another run" in line), "nothing")
     lab.held_elsewhere(host_lease.release)
-    said, _none = process.communicate(timeout=60)
+    said, _none = process.communicate(timeout=RUN_SECONDS)
 
     assert re.fullmatch(rf"Waiting for another run to finish \([0-9]+ of at most 60 s\): {re.escape(BY_NAME)}\n", waits)
     assert process.returncode == 0, said
@@ -237,7 +239,7 @@ def test_a_run_whose_lease_was_taken_stops_before_its_move_and_leaves_the_lease_
     time.sleep(1)
     lab.held_elsewhere()
     lab.resume.touch()
-    said, _none = process.communicate(timeout=60)
+    said, _none = process.communicate(timeout=RUN_SECONDS)
 
     assert process.returncode == 2
     assert "Refused (lease_lost)" in said
@@ -254,7 +256,7 @@ def test_a_host_that_was_asked_just_before_is_not_asked_again(lab, ttl, asked_ag
     lab.held_elsewhere_whatever_is_there()
     time.sleep(1)  # The short lease expires.
     lab.resume.touch()
-    said, _none = process.communicate(timeout=60)
+    said, _none = process.communicate(timeout=RUN_SECONDS)
     assert ("Refused (lease_lost)" in said) is asked_again, said
     assert lab.moved.exists() is not asked_again
 
@@ -330,7 +332,7 @@ def test_a_run_that_fails_anywhere_releases_the_lease_on_every_host(lab, fault):
         capture_output=True,
         text=True,
         check=False,
-        timeout=60,
+        timeout=RUN_SECONDS,
     )
     assert done.returncode == 2, done.stdout
     assert "TASK [Fail]" in done.stdout, done.stdout
