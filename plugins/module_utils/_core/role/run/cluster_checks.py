@@ -201,6 +201,7 @@ def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
         return
     # A stopped member is a symptom, which gets a diagnosis.
     code = codes.MEMBER_UNHEALTHY if plan["start"] else codes.INVENTORY_DIFFERS
+    unhealthy = f"etcd does not respond on {', '.join(plan['start'])}" if plan["start"] else ""
     forbidden_actions = operation.allowed_moves and actions - operation.allowed_moves
     if operation.replaces_member:
         yield from _check_replacement(run)
@@ -209,10 +210,10 @@ def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
     elif operation.takes_over or (operation.selects_members and run.desired["is_foreign"]):
         yield from _check_membership_unchanged(run)
     elif forbidden_actions and operation.changes_scheme:
-        yield Refusal(code, "the cluster differs from the inventory in more than TLS", _DEPLOY_PLAINTEXT)
+        yield Refusal(code, unhealthy or "the cluster differs from the inventory in more than TLS", _DEPLOY_PLAINTEXT)
     elif forbidden_actions:
         step = "Run quorum.etcd.deploy, which also restarts members whose settings have changed."
-        yield Refusal(code, "the cluster differs from the inventory", step)
+        yield Refusal(code, unhealthy or "the cluster differs from the inventory", step)
     elif run.desired["renew"] == "ca" and plan["unlisted"]:
         yield Refusal(
             codes.INVENTORY_DIFFERS,

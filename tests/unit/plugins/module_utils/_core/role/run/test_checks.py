@@ -94,11 +94,13 @@ def test_an_entry_point_makes_only_its_own_moves(entry_point, action, word):
     assert_names(check(cluster_checks.check_plan_scope, run), word, "inventory_differs")
 
 
-def test_a_stopped_member_is_a_symptom():
-    run = Run("restart")
+@pytest.mark.parametrize("entry_point", ["restart", "rotate_certificates", "migrate_tls"])
+@pytest.mark.parametrize("word", ["n1", "quorum.etcd.deploy"])
+def test_a_stopped_member_is_a_symptom(entry_point, word):
+    run = Run(entry_point)
     run.moves(move("start", 1))
     run.plan["start"] = ["n1"]
-    assert_names(check(cluster_checks.check_plan_scope, run), "quorum.etcd.deploy", "member_unhealthy")
+    assert_names(check(cluster_checks.check_plan_scope, run), word, "member_unhealthy")
 
 
 def test_a_reboot_needs_running_members_on_separate_hosts():
