@@ -773,6 +773,8 @@ releases:
         that a replay skips no entry.
       - etcd_snapshot_restore - refuse with ``leases_may_be_expired`` to restore keys
         with long leases unless ``min_lease_ttl`` is set.
+      - migrate_tls - advise starting a stopped member, instead of a deployment that
+        undoes the migration.
       - restore - order the clusters in a directory by the record that each restore
         writes, instead of by clocks.
       - restore - refuse the target ``end`` if no WAL can be read, instead of taking

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from etcd_testbed import waiting
@@ -103,6 +105,22 @@ def test_a_restart_needs_known_members_and_their_unit_files(site):
 def test_a_migration_to_tls_is_rolled_back(site):
     assert codes(site.failures("migrate_tls", tls=True, unit_settings=FAILS)) == {"rolled_back"}
     site.on_all("rm -r /etc/etcd/pki")
+
+
+@pytest.mark.follows("member_unhealthy")
+def test_a_migration_to_tls_continues_once_a_stopped_member_is_started(tmp_path):
+    with deployed(tmp_path, tls=False) as site:
+        site.variables.update(tls=True, allow_plaintext=False)
+        with site.killed_after("Update the peer URLs", "migrate_tls", changed=True):
+            pass
+        site.shell("n3", "systemctl stop etcd")
+        refused = site.failure("migrate_tls")
+        assert codes([refused]) == {"member_unhealthy"}
+        site.shell("n3", re.search(r"\((systemctl .*?)\)", step_of(refused))[1])
+        site.wait_healthy()
+        site.play("migrate_tls")
+        members = site.cluster.member_list()
+        assert [url.partition(":")[0] for member in members for url in member["peerURLs"]] == ["https"] * 3
 
 
 def test_a_schedule_that_systemd_rejects_can_be_removed(site):

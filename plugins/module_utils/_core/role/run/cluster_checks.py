@@ -209,8 +209,12 @@ def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
         yield from _check_reboot(run, actions)
     elif operation.takes_over or (operation.selects_members and run.desired["is_foreign"]):
         yield from _check_membership_unchanged(run)
+    elif forbidden_actions and operation.changes_scheme and unhealthy:
+        # A plaintext deployment would start the member too, but would undo what has been migrated.
+        step = f"Start it there (systemctl start --no-block {run.options['service']}), and run the playbook again."
+        yield Refusal(code, unhealthy, step)
     elif forbidden_actions and operation.changes_scheme:
-        yield Refusal(code, unhealthy or "the cluster differs from the inventory in more than TLS", _DEPLOY_PLAINTEXT)
+        yield Refusal(code, "the cluster differs from the inventory in more than TLS", _DEPLOY_PLAINTEXT)
     elif forbidden_actions:
         step = "Run quorum.etcd.deploy, which also restarts members whose settings have changed."
         yield Refusal(code, unhealthy or "the cluster differs from the inventory", step)

@@ -94,13 +94,21 @@ def test_an_entry_point_makes_only_its_own_moves(entry_point, action, word):
     assert_names(check(cluster_checks.check_plan_scope, run), word, "inventory_differs")
 
 
-@pytest.mark.parametrize("entry_point", ["restart", "rotate_certificates", "migrate_tls"])
-@pytest.mark.parametrize("word", ["n1", "quorum.etcd.deploy"])
-def test_a_stopped_member_is_a_symptom(entry_point, word):
+@pytest.mark.parametrize(
+    ("entry_point", "command"),
+    [
+        ("restart", "quorum.etcd.deploy"),
+        ("rotate_certificates", "quorum.etcd.deploy"),
+        ("migrate_tls", "systemctl start"),
+    ],
+)
+def test_a_stopped_member_is_a_symptom(entry_point, command):
     run = Run(entry_point)
     run.moves(move("start", 1))
     run.plan["start"] = ["n1"]
-    assert_names(check(cluster_checks.check_plan_scope, run), word, "member_unhealthy")
+    refusal = check(cluster_checks.check_plan_scope, run)
+    assert_names(refusal, "n1", "member_unhealthy")
+    assert command in refusal
 
 
 def test_a_reboot_needs_running_members_on_separate_hosts():
