@@ -199,9 +199,6 @@ def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
     yield from limit.check_client_urls(run)
     if verify_members_respond(run):
         return
-    # A stopped member is a symptom, which gets a diagnosis.
-    code = codes.MEMBER_UNHEALTHY if plan["start"] else codes.INVENTORY_DIFFERS
-    unhealthy = f"etcd does not respond on {', '.join(plan['start'])}" if plan["start"] else ""
     forbidden_actions = operation.allowed_moves and actions - operation.allowed_moves
     if operation.replaces_member:
         yield from _check_replacement(run)
@@ -209,21 +206,31 @@ def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
         yield from _check_reboot(run, actions)
     elif operation.takes_over or (operation.selects_members and run.desired["is_foreign"]):
         yield from _check_membership_unchanged(run)
-    elif forbidden_actions and operation.changes_scheme and unhealthy:
-        # A plaintext deployment would start the member too, but would undo what has been migrated.
-        step = f"Start it there (systemctl start --no-block {run.options['service']}), and run the playbook again."
-        yield Refusal(code, unhealthy, step)
-    elif forbidden_actions and operation.changes_scheme:
-        yield Refusal(code, "the cluster differs from the inventory in more than TLS", _DEPLOY_PLAINTEXT)
     elif forbidden_actions:
-        step = "Run quorum.etcd.deploy, which also restarts members whose settings have changed."
-        yield Refusal(code, unhealthy or "the cluster differs from the inventory", step)
+        yield _forbidden_actions_refusal(run)
     elif run.desired["renew"] == "ca" and plan["unlisted"]:
         yield Refusal(
             codes.INVENTORY_DIFFERS,
             f"{', '.join(map(label, plan['unlisted']))} has no host in the group and would not get the new CAs",
             advise("Add its host, or remove the member ({}).", _removal_commands(plan["unlisted"])),
         )
+
+
+def _forbidden_actions_refusal(run: Run) -> Refusal:
+    """Returns the refusal of a plan with actions that the entry point does not perform."""
+    stopped = run.plan["start"]
+    is_migration = run.operation.changes_scheme
+    step = "Run quorum.etcd.deploy, which also restarts members whose settings have changed."
+    if stopped:
+        if is_migration:
+            # A plaintext deployment would start the member too, but would undo what has been migrated.
+            step = f"Start it there (systemctl start --no-block {run.options['service']}), and run the playbook again."
+        # A stopped member is a symptom, which gets a diagnosis.
+        return Refusal(codes.MEMBER_UNHEALTHY, f"etcd does not respond on {', '.join(stopped)}", step)
+    if is_migration:
+        message = "the cluster differs from the inventory in more than TLS"
+        return Refusal(codes.INVENTORY_DIFFERS, message, _DEPLOY_PLAINTEXT)
+    return Refusal(codes.INVENTORY_DIFFERS, "the cluster differs from the inventory", step)
 
 
 def _removal_commands(members: t.Iterable[MemberIdentity]) -> Text:
