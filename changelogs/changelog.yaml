@@ -753,6 +753,9 @@ releases:
         that ``etcd_member`` would refuse.
       - Refuse a number as a name or a CA passphrase, because YAML may have changed
         it.
+      - Refuse a plaintext deployment once all peers use TLS, and no longer advise
+        it there. It stopped a member until the rollback, or added one that could
+        not join.
       - Refuse an oversized file, a FIFO or a deeply nested directory with ``limit_exceeded``,
         instead of exhausting the memory, hanging or crashing.
       - Refuse with ``would_not_start`` to stop a member whose database ends before

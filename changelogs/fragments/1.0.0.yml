@@ -43,6 +43,7 @@ bugfixes:
   - etcd_alarm, etcd_defrag, etcd_downgrade - fail if the membership lock keeps expiring, instead of retrying without end.
   - Fail if the etcd packages cannot be held.
   - migrate_tls - advise starting a stopped member, instead of a deployment that undoes the migration.
+  - Refuse a plaintext deployment once all peers use TLS, and no longer advise it there. It stopped a member until the rollback, or added one that could not join.
   - Refuse a number as a name or a CA passphrase, because YAML may have changed it.
   - The role's results are no longer corrupted by a password that occurs in them, so it also accepts one that occurs in a member's name or URL.
   - etcd_backup - refuse with ``masked_result`` instead of storing a name or record in which Ansible has masked a password.

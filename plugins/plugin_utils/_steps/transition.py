@@ -11,8 +11,8 @@ from ...module_utils._core.role.clients.client_checks import check_clients_ready
 from ...module_utils._core.role.existing import adoption
 from ...module_utils._core.role.existing.startable import check_disks_of
 from ...module_utils._core.role.protection.encryption import backs_up_before_rotation
-from ...module_utils._core.role.run.cluster_checks import check_members_started
 from ...module_utils._core.role.tls import rotation
+from ...module_utils._core.role.tls.migration import check_members_started
 from ...module_utils._functions import etcd_cluster_info
 from .. import _inventory_variables
 from .._call import Call

@@ -10,7 +10,7 @@ import re
 import pytest
 
 from etcd_testbed import waiting
-from tests.integration.playbooks.deployment import deployed
+from tests.integration.playbooks.deployment import NAMES, deployed, prepared
 from tests.support.next_steps import arguments_in, step_of
 from tests.support.site import codes
 from tests.support.variants import sample
@@ -121,6 +121,27 @@ def test_a_migration_to_tls_continues_once_a_stopped_member_is_started(tmp_path)
         site.play("migrate_tls")
         members = site.cluster.member_list()
         assert [url.partition(":")[0] for member in members for url in member["peerURLs"]] == ["https"] * 3
+
+
+@pytest.mark.follows("inventory_differs", "invalid_variable")
+def test_a_host_joins_with_tls_once_the_peers_have_migrated(tmp_path):
+    with prepared(tmp_path, tls=False, names=(*NAMES, "n4")) as site:
+        site.group.remove("n4")
+        site.play("deploy")
+        site.variables.update(tls=True, allow_plaintext=False)
+        site.play("migrate_tls")
+        site.group.append("n4")
+        pids = site.pids
+        assert codes(site.failures("deploy", tls=False, allow_plaintext=True)) == {"invalid_variable"}
+        assert (site.pids, len(site.cluster.member_list())) == (pids, 3)
+
+        refused = site.failure("migrate_tls")
+        assert codes([refused]) == {"inventory_differs"}
+        site.play("deploy", *arguments_in(step_of(refused), "deploy"))
+        site.connect()
+        site.wait_healthy()
+        members = site.cluster.member_list()
+        assert [url.partition(":")[0] for member in members for url in member["peerURLs"]] == ["https"] * 4
 
 
 def test_a_schedule_that_systemd_rejects_can_be_removed(site):

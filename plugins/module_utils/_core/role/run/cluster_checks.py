@@ -20,6 +20,7 @@ from ..data.rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
 from ..existing.neighbors import check_neighbors
 from ..existing.startable import check_disks, check_units, check_unreadable_disks
 from ..identity.identity_advice import neighbor_step
+from ..tls.migration import check_peer_tls_stays, membership_refusal
 from ..tls.signing import check_signing, keyless_state, lacks_keys, unusable_ca_dir
 from . import limit
 from .group import first_host, query_host
@@ -28,7 +29,6 @@ from .names import check_names
 from .play import no_group_host
 from .state import Run, find_named, label
 
-_DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
 _COMPLETE_GROUP = (
     "Finish an interrupted quorum.etcd.adopt, install etcd on new hosts with that tool, or {}. "
     "If its unit is masked there, run systemctl unmask."
@@ -167,14 +167,6 @@ def _check_ca_keys(run: Run) -> t.Iterator[Refusal]:
         yield from unusable_ca_dir(run.ca["problems"])
 
 
-def check_members_started(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refusal]:
-    """Refuses a TLS migration for each host that has no started member in the member list."""
-    started = [member["name"] for member in members if member["client_urls"]]
-    for name in run.host_of:
-        if name not in started:
-            yield Refusal(codes.INVENTORY_DIFFERS, f"{name} is not a started member", _DEPLOY_PLAINTEXT)
-
-
 def verify_members_respond(run: Run) -> Failure | None:
     """Returns a failure if the run has started stopped members and planned again, but they still do not respond."""
     if not run.second_pass or run.plan["complete"]:
@@ -195,6 +187,7 @@ def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
         yield from check_names(run, names, plan["members"])
     yield from check_disks(run)
     yield from check_neighbors(run)
+    yield from check_peer_tls_stays(run)
     yield from check_client_urls_stay_open(run)
     yield from limit.check_client_urls(run)
     if verify_members_respond(run):
@@ -228,8 +221,7 @@ def _forbidden_actions_refusal(run: Run) -> Refusal:
         # A stopped member is a symptom, which gets a diagnosis.
         return Refusal(codes.MEMBER_UNHEALTHY, f"etcd does not respond on {', '.join(stopped)}", step)
     if is_migration:
-        message = "the cluster differs from the inventory in more than TLS"
-        return Refusal(codes.INVENTORY_DIFFERS, message, _DEPLOY_PLAINTEXT)
+        return membership_refusal("the cluster differs from the inventory in more than TLS", run.plan["members"])
     return Refusal(codes.INVENTORY_DIFFERS, "the cluster differs from the inventory", step)
 
 

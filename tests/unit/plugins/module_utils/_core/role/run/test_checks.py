@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.failure import Failure
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import cluster_checks, host_prerequisites
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls import migration
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import ROTATE_FIRST
 
 from tests.support.next_steps import playbook_step
@@ -71,10 +72,44 @@ def test_restart_refuses_an_expired_ca_and_unknown_members():
     assert_names(check(cluster_checks.preflight, Run("restart", members=["h1"])), "h1", "invalid_variable")
 
 
+def with_peer_schemes(*schemes):
+    return [member(number, peer_urls=[f"{scheme}://h{number}:2380"]) for number, scheme in enumerate(schemes, 1)]
+
+
 def test_a_migration_needs_started_members():
     before = [member(1), member(2, client_urls=[])]
-    lines = check(cluster_checks.check_members_started, Run("migrate_tls"), before).splitlines()
+    lines = check(migration.check_members_started, Run("migrate_tls"), before).splitlines()
     assert [line.split()[:2] for line in lines] == [["inventory_differs:", "n2"], ["inventory_differs:", "n3"]]
+
+
+@pytest.mark.parametrize(("scheme", "advises_plaintext"), [("http", True), ("https", False)])
+def test_a_membership_change_keeps_tls_once_a_peer_uses_it(scheme, advises_plaintext):
+    run = Run("migrate_tls")
+    run.plan["members"] = members = with_peer_schemes(scheme, "http")
+    run.moves(move("remove", 1))
+    for refusal in (check(migration.check_members_started, run, members), check(cluster_checks.check_plan_scope, run)):
+        assert_names(refusal, "quorum.etcd.deploy", "inventory_differs")
+        assert ("etcd_cluster_tls=false" in refusal) == advises_plaintext
+
+
+@pytest.mark.parametrize(
+    ("tls", "action", "schemes", "hosts", "word"),
+    [
+        (False, "update_peer_urls", ["https"] * 3, 3, "etcd_cluster_tls"),
+        (False, "update_peer_urls", ["https"], 3, "etcd_cluster_tls"),
+        (False, "update_peer_urls", ["https"] * 3, 1, "etcd_cluster_tls"),
+        (False, "update_peer_urls", ["https"], 1, ""),
+        (False, "update_peer_urls", ["https", "http", "http"], 3, ""),
+        (False, "remove", ["https"] * 3, 3, ""),
+        (True, "update_peer_urls", ["https"] * 3, 3, ""),
+    ],
+)
+def test_tls_stays_on_if_a_member_without_it_would_reach_no_peer(tls, action, schemes, hosts, word):
+    run = Run(tls=tls, allow_plaintext=not tls)
+    run.variables["groups"]["etcd"] = list(HOSTS[:hosts])
+    run.plan["members"] = with_peer_schemes(*schemes)
+    run.moves(move(action, 1))
+    assert_names(check(migration.check_peer_tls_stays, run), word, "invalid_variable")
 
 
 @pytest.mark.parametrize(
