@@ -125,9 +125,8 @@ def _other_findings(
     findings += expiring_certificates(observation)
     findings += job_findings(observation.results, observation.backups)
     has_expired = any(cause.code == "certificate_expired" for cause in causes) or has_disputed_dates(observation)
-    findings += (
-        finding for finding in observation.others if not (has_expired and finding.code == "client_certificate_missing")
-    )
+    others = [finding for finding in observation.others if finding not in causes]
+    findings += (finding for finding in others if not (has_expired and finding.code == "client_certificate_missing"))
     findings += uncompared_members(observation)
     findings += known_faults(observation)
     return findings

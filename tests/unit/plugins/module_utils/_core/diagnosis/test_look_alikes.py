@@ -5,8 +5,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import HostBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import (
     configuration_files,
@@ -18,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log
     current_complaints,
     exit_reason,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import Finding
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -193,6 +197,15 @@ def test_the_cluster_is_queried_at_the_urls_in_use_unless_they_are_plaintext():
     incident = Incident().evidence("h1", client_urls=["https://10.0.0.1:3379", "http://10.0.0.1:4379"])
     incident.observed("h2")["evidence"] = None
     assert wider_connection(incident.context(), "h1")["endpoints"][3:] == ["https://10.0.0.1:3379"]
+
+
+def test_plaintext_members_are_reported_once_as_the_cause_of_a_failed_query():
+    plaintext = Finding("tls_disabled", "It has no TLS.", "Enable it.")
+    cluster = {"error": {"code": "tls_error", "message": "no CA", "next_step": ""}}
+    observed = replace(Incident().seen(others=[plaintext]), cluster=cluster)
+    diagnosis = diagnose(observed)
+    assert [finding.code for finding in diagnosis.causes] == ["tls_disabled"]
+    assert [finding.code for finding in diagnosis.findings].count("tls_disabled") == 1
 
 
 def test_another_tool_is_inspected_with_its_own_settings():
