@@ -842,6 +842,11 @@ releases:
       - The error for an invalid off-site command does not show its arguments.
       - etcd_backup - an empty list of recipients, which a template can yield, does
         not turn encryption off. Add the option ``allow_plaintext``.
-    fragments:
-    - 1.0.0.yml
     release_date: '2027-01-09'
+  1.1.0:
+    changes:
+      release_summary: A safe join with ``etcd_member`` is register, start and promote,
+        and an interrupted membership play can be run again.
+    fragments:
+    - 1.1.0.yml
+    release_date: '2027-01-10'

@@ -11,5 +11,6 @@ COMMITS = {
     "0.5.0": "f43b511f",
     "0.6.0": "2456ee1a",
     "0.7.0": "84781568",
+    "1.0.0": "e1f4a762",
 }
 """The commit or tag of each release, the oldest first. A unit test compares the versions with the changelog."""
