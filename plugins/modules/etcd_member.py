@@ -14,8 +14,9 @@ description:
   - Before each change, the module reads the member list through a quorum, queries the status of every member, and
     calculates the quorum after the change. It refuses an unsafe change, and returns a stable code, the quorum
     calculation and the next step in RV(refusal). Some checks can be overridden with O(accept).
-  - To add a member, register it with O(state=present), start etcd on its host with RV(environment), and then use
-    O(state=promoted). By default, the member joins as a learner, so it does not affect the quorum while it catches up.
+  - To add a member, run three tasks on its host. Register it with O(state=present) and O(data_dir), start etcd with
+    RV(environment) if RV(needs_start) is true, and then use O(state=promoted). By default, the member joins as a
+    learner, so it does not affect the quorum while it catches up.
   - At least one of O(name), O(peer_urls) and O(member_id) is required. If they identify different members, the module
     refuses with V(ambiguous_identity). It refuses with V(ambiguous_name) if only O(name) selects the member, and is
     also the host or ID of another.
@@ -51,12 +52,13 @@ options:
         starts, as after C(etcdctl member add) on a single member, the module warns and returns RV(environment). A
         voting member that is down satisfies this state, so that a later task can start it.
       - V(promoted) ensures that the member is a healthy voting member. The module waits for a learner to catch
-        up, verifies that it is live and that the voting members can connect to it, and promotes it. etcd needs five to
-        ten seconds after the registration to test those connections. The module waits for that even beyond
+        up, verifies that it is live and that the voting members can connect to it, and promotes it. Testing those
+        connections usually takes two seconds, and can take eleven. The module waits for that even beyond
         O(wait_timeout).
       - V(absent) ensures that the member is removed. The member may be down, and does not have to be listed in
-        O(endpoints). If no member matches, the module refuses with V(member_may_remain) if a member is down, or has a
-        similar name, host, URL or ID.
+        O(endpoints). If no member matches, the task changes nothing. It is refused with V(member_may_remain) if a
+        member has a similar name, host, URL or ID, or if a member is down whose name or peer URL has another form, such
+        as V(m3) for V(etcd3).
     type: str
     choices:
       - present
@@ -66,8 +68,9 @@ options:
   name:
     description:
       - The member name.
-      - etcd does not enforce unique names, and a member has no name until its first start. Also specify O(peer_urls) or
-        O(member_id) to identify a member whose name is duplicated or not yet set.
+      - etcd does not enforce unique names, and stores no name until a member's first start. Until then, the name only
+        selects a member that this collection has registered under it. Otherwise, and for a duplicated name, also
+        specify O(peer_urls) or O(member_id).
       - If several members have this name, a new member needs another one, and an update needs O(member_id).
     type: str
   peer_urls:
@@ -85,6 +88,21 @@ options:
       - The member ID, in hexadecimal (as printed by C(etcdctl member list)) or in decimal.
       - Quote it. If it is a member's ID rounded to a floating-point number, the module fails and names that member.
     type: str
+  data_dir:
+    description:
+      - The member's data directory (C(--data-dir)). Set it only in a task that runs on the member's host, as a user who
+        can read that directory. The module changes nothing in it.
+      - The module then refuses a member that has run before but has no data there, with V(data_lost). It refuses the
+        data of a removed member with V(stale_data), that of another cluster with V(cluster_id_mismatch), and that of
+        another member with V(ambiguous_identity). O(accept) overrides none of these.
+      - Not used with O(state=absent).
+    type: path
+    version_added: 1.1.0
+  wal_dir:
+    description:
+      - The member's write-ahead log (WAL) directory (C(--wal-dir)), if it is not C(member/wal) in O(data_dir).
+    type: path
+    version_added: 1.1.0
   learner:
     description:
       - Whether O(state=present) adds a new member as a learner, which does not vote until it is promoted with
@@ -136,13 +154,13 @@ EXAMPLES = r"""
         name: n4
         peer_urls:
           - https://10.0.0.4:2380
+        data_dir: /var/lib/etcd/default
       register: joining
 
-    # A member that has started before and is down may have lost its data, and must then be removed first.
-    - name: Start etcd for the first time, without waiting until it is ready
+    - name: Start etcd, without waiting until it is ready
       ansible.builtin.command: /usr/local/bin/start-etcd # your own tasks to configure and start the service
       environment: "{{ joining.environment }}"
-      when: not joining.member.started
+      when: joining.needs_start
 
     - name: Promote it once it has caught up
       quorum.etcd.etcd_member:
@@ -159,7 +177,7 @@ EXAMPLES = r"""
     state: absent
     min_fault_tolerance: 1
 
-- name: Remove an unstarted member, which has no name, by its peer URL
+- name: Remove a member that another tool has added but never started, by its peer URL
   quorum.etcd.etcd_member:
     endpoints:
       - http://10.0.0.1:2379
@@ -367,6 +385,13 @@ environment:
     ETCD_INITIAL_ADVERTISE_PEER_URLS: https://10.0.0.4:2380
     ETCD_INITIAL_CLUSTER: n1=https://10.0.0.1:2380,n4=https://10.0.0.4:2380
     ETCD_INITIAL_CLUSTER_STATE: existing
+needs_start:
+  description: Whether etcd must be started on this host, because the member does not respond and no process uses
+    O(data_dir).
+  type: bool
+  returned: success, with O(data_dir), unless O(state=absent)
+  version_added: 1.1.0
+  sample: true
 diff:
   description: The membership and quorum before and after the task.
   type: dict
@@ -472,6 +497,8 @@ def main() -> None:
             "name": {"type": "str", **KEEP_EMPTY},
             "peer_urls": {"type": "list", "elements": "str", **KEEP_EMPTY},
             "member_id": {"type": "str", "context": {"form": "member_id", "keep_empty": True}},
+            "data_dir": {"type": "path"},
+            "wal_dir": {"type": "path"},
             "learner": {"type": "bool", "default": True},
             "move_leader": {"type": "bool", "default": True},
             "release": {"type": "str", "context": {"form": "release"}},
@@ -481,6 +508,7 @@ def main() -> None:
             **WAIT,
         },
         required_one_of=[["name", "peer_urls", "member_id"]],
+        required_by={"wal_dir": "data_dir"},
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )

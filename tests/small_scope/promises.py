@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
@@ -93,7 +92,7 @@ def _follow(situation: Situation, found: Plan) -> Result:
         situation = situation._replace(cluster=after)
         if step.action == steps.UPDATE_PEER_URLS:
             break  # the clusters here know no addresses
-        again = plan(observed(situation), dataclasses.replace(situation.goal, was_found=True))
+        again = plan(observed(situation), situation.goal)
         if isinstance(again, Refusal):
             broken.append(Broken(f"a_plan_comes_to_its_end ({again.code})", situation, step))
             break

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A TCP relay on loopback that limits the rate at which it forwards data to its target."""
+"""TCP relays on loopback that slow down or stall the data that they forward to their target."""
 
 from __future__ import annotations
 
@@ -45,14 +45,17 @@ class SlowLink:
                 caller, _address = self._server.accept()
             except OSError:
                 return
-            try:
-                target = socket.create_connection(self._target, source_address=self._source)
-            except OSError:
-                caller.close()
-                continue
-            self._connections += [caller, target]
-            threading.Thread(target=self._forward, args=(caller, target, True), daemon=True).start()
-            threading.Thread(target=self._forward, args=(target, caller, False), daemon=True).start()
+            self._relay(caller)
+
+    def _relay(self, caller: socket.socket) -> None:
+        try:
+            target = socket.create_connection(self._target, source_address=self._source)
+        except OSError:
+            caller.close()
+            return
+        self._connections += [caller, target]
+        threading.Thread(target=self._forward, args=(caller, target, True), daemon=True).start()
+        threading.Thread(target=self._forward, args=(target, caller, False), daemon=True).start()
 
     def _forward(self, source: socket.socket, destination: socket.socket, is_limited: bool) -> None:
         forwarded = 0
@@ -63,6 +66,31 @@ class SlowLink:
                     forwarded += len(chunk)
                     time.sleep(len(chunk) / self.bytes_per_second)
         _close(source, destination)
+
+
+class StallingLink(SlowLink):
+    """A relay for a peer port that can leave a message that a member posts unanswered, and fail it much later."""
+
+    def __init__(self, target_url: str) -> None:
+        super().__init__(target_url, float("inf"))
+        self.is_stalling = False
+        self.stalled: list[socket.socket] = []
+
+    def stall(self) -> None:
+        """Closes all connections. Until `is_stalling` is reset, keeps the first that posts, and closes the others."""
+        self.is_stalling = True
+        _close(*self._connections)
+
+    def fail_stalled(self) -> None:
+        _close(*self.stalled)
+
+    def _relay(self, caller: socket.socket) -> None:
+        if not self.is_stalling:
+            super()._relay(caller)
+        elif caller.recv(CHUNK_BYTES).startswith(b"POST") and not self.stalled:
+            self.stalled.append(caller)
+        else:
+            caller.close()
 
 
 def _close(*sockets: socket.socket) -> None:

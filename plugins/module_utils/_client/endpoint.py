@@ -213,7 +213,8 @@ class Endpoint(abc.ABC):
     def lease_revoke(self, lease_id: int, timeout: float | None = None) -> None: ...
 
     @abc.abstractmethod
-    def lease_exists(self, lease_id: int, timeout: float | None = None) -> bool: ...
+    def lease_ttl(self, lease_id: int, timeout: float | None = None) -> int:
+        """Returns the TTL in seconds with which a lease was granted; 0 if it has expired or does not exist."""
 
     @abc.abstractmethod
     def requires_users(self, timeout: float | None = None) -> bool:

@@ -122,10 +122,10 @@ def txn(response: Fields) -> TxnResult:
     return TxnResult(bool(response.get("succeeded")), _int_field(_header(response), "revision"), key_values, total)
 
 
-def lease_exists(response: Fields) -> bool:
-    """Returns whether a LeaseTimeToLive response describes a live lease."""
+def granted_ttl(response: Fields) -> int:
+    """Returns the granted TTL in a LeaseTimeToLive response; 0 unless the lease is live."""
     # etcd reports a negative TTL for a lease that has expired or does not exist.
-    return _int_field(response, "grantedTTL") > 0 and _int_field(response, "TTL") >= 0
+    return _int_field(response, "grantedTTL") if _int_field(response, "TTL") >= 0 else 0
 
 
 def lease_id(response: Fields) -> int:

@@ -148,8 +148,8 @@ class TransportEndpoint(Endpoint):
     def lease_revoke(self, lease_id: int, timeout: float | None = None) -> None:
         self._call(rpcs.LEASE_REVOKE, {"ID": lease_id}, self._deadline(timeout), _discard)
 
-    def lease_exists(self, lease_id: int, timeout: float | None = None) -> bool:
-        return self._call(rpcs.LEASE_TIME_TO_LIVE, {"ID": lease_id}, self._deadline(timeout), responses.lease_exists)
+    def lease_ttl(self, lease_id: int, timeout: float | None = None) -> int:
+        return self._call(rpcs.LEASE_TIME_TO_LIVE, {"ID": lease_id}, self._deadline(timeout), responses.granted_ttl)
 
     def requires_users(self, timeout: float | None = None) -> bool:
         if not self._connection.username:

@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 import typing as t
+from functools import partial
 
-from .._core.member.plan import PRESENT, PROMOTED, Goal
+from .._core.member.join import needs_start
+from .._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal
 from .._core.output.masking import join_settings_check
 from .._core.output.report import joining_data
 from .._core.records.cluster import JoinSettings
@@ -19,10 +21,14 @@ from .outcome import MemberOutcome, outcome_data
 
 if t.TYPE_CHECKING:
     from .._core.records.connection import ConnectionOptions
+    from .._core.state.hosts import Host
 
 
-class MemberResult(MemberOutcome, JoinSettings):
+class MemberResult(MemberOutcome, JoinSettings, total=False):
     """The result of etcd_member."""
+
+    # Only with data_dir.
+    needs_start: bool
 
 
 def ensure_member(
@@ -32,6 +38,8 @@ def ensure_member(
     name: str = "",
     peer_urls: t.Sequence[str] | None = None,
     member_id: str | None = None,
+    data_dir: str = "",
+    wal_dir: str = "",
     learner: bool = True,
     move_leader: bool = True,
     release: str = "",
@@ -64,6 +72,27 @@ def ensure_member(
         check_result=join_settings_check(identity, masked) if state == PRESENT and masked else None,
         is_interim=is_interim,
     )
+    inspection = _host_inspection(identity.name, data_dir, wal_dir) if data_dir and state != ABSENT else None
     with EndpointPool(connection_of(connection)) as pool:
-        outcome = apply(pool, goal, wait_timeout=wait_timeout, stall_timeout=stall_timeout, check_mode=check_mode)
-    return {**outcome_data(outcome, check_mode), **joining_data(outcome.after, outcome.target, identity.name)}
+        outcome = apply(
+            pool,
+            goal,
+            wait_timeout=wait_timeout,
+            stall_timeout=stall_timeout,
+            check_mode=check_mode,
+            inspect_host=inspection,
+        )
+    result: MemberResult = {
+        **outcome_data(outcome, check_mode),
+        **joining_data(outcome.after, outcome.target, identity.name),
+    }
+    if outcome.host is not None and outcome.target is not None:
+        result["needs_start"] = needs_start(outcome.after, outcome.target, is_data_in_use=outcome.host.is_running)
+    return result
+
+
+def _host_inspection(name: str, data_dir: str, wal_dir: str) -> t.Callable[[], Host]:
+    # Imported lazily: each import slows down every task.
+    from .._operations.member.local_host import inspect_host  # pylint: disable=import-outside-toplevel
+
+    return partial(inspect_host, name, data_dir, wal_dir)

@@ -15,7 +15,7 @@ from etcd_testbed import Cluster, Member, certificates, waiting
 from etcd_testbed.backend import CUT
 from tests.support.differences import on_releases, one_of_each_minor
 from tests.support.next_steps import options_in, step_of
-from tests.support.slow_link import SlowLink
+from tests.support.slow_link import SlowLink, StallingLink
 
 from .driver import ensure, join, listed, peer_urls, run_main, untouched, voters, writable
 
@@ -278,6 +278,51 @@ def test_the_leader_is_not_stopped_after_the_link_between_the_followers_has_fail
     second_follower.unblock_peer_port()
     waiting.until("the members to reconnect", lambda: None if tolerance() else "no fault tolerance")
     assert may_stop(cluster, leader).ok
+
+
+def active_peers(member: Member) -> int:
+    _status, metrics = member.gateway.get("/metrics", timeout=5)
+    return len(re.findall(r"(?m)^etcd_network_active_peers\{.*\} 1$", metrics))
+
+
+def mark_each_other_inactive(cluster: Cluster, links: list[StallingLink]) -> None:
+    """Fails a message of each member after the streams have reconnected."""
+
+    def wait_for_gauges(count: int) -> None:
+        waiting.until("the gauges", lambda: None if sum(map(active_peers, cluster.live)) == count else "other values")
+
+    for member, link in zip(cluster.members, links, strict=True):
+        cluster.leader.gateway.member_update(member.member_id, [link.url])
+    for member in cluster.members:
+        member.restart()
+    for link in links:
+        link.stall()
+    waiting.until("both members to post", lambda: None if all(link.stalled for link in links) else "no message")
+    for link in links:
+        link.is_stalling = False
+    wait_for_gauges(2)
+    waiting.for_answer("a write", lambda: cluster.put("key", "value"))
+    for link in links:
+        link.fail_stalled()
+    wait_for_gauges(0)
+
+
+@pytest.mark.follows("cluster_unsettled")
+@pytest.mark.slow
+@pytest.mark.etcd(size=2, timing="default")
+def test_two_members_that_wrongly_mark_each_other_inactive_are_told_to_restart_one(cluster: Cluster):
+    first, second = cluster.members
+    with StallingLink(first.peer_url) as to_first, StallingLink(second.peer_url) as to_second:
+        mark_each_other_inactive(cluster, [to_first, to_second])
+        host = cluster.spare()
+
+        run = ensure(cluster, host, wait_timeout=2)
+
+        assert (run.refusal, writable(cluster)) == ("cluster_unsettled", True), run
+        (named,) = [member for member in (first, second) if member.name in run["refusal"]["next_step"]]
+        assert named is not cluster.leader
+        named.restart()
+        assert ensure(cluster, host).done == ["add_learner"]
 
 
 # -- what responds at the URL ------------------------------------------------------------------------------------------

@@ -13,6 +13,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, replace
 
+from ..member.local_data import stale_data
 from ..member.plan_warnings import untested_warnings
 from ..refusals import refusal as codes
 from ..refusals import terms
@@ -38,7 +39,6 @@ from .host_checks import (
     check_interrupted_restore,
     check_single_cluster,
     check_unique_identities,
-    has_stale_data,
     host_names,
     stale_data_refusal,
 )
@@ -270,7 +270,7 @@ def _hosts_to_wipe(
         if refusal:
             return refusal
         is_replaced = _needs_rebuild(cluster, host, overrides) or misplaced_ids[host.name]
-        if has_stale_data(cluster, host) or is_replaced or _may_have_started(cluster, host):
+        if stale_data(cluster, host) or is_replaced or _may_have_started(cluster, host):
             wipes.append(host)
     return wipes
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ..identity.clusters import Evidence, identify_clusters
+from ..member.local_data import data_of_other_member, stale_data
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, advise, either, in_order
@@ -275,58 +276,25 @@ def check_data_readable(hosts: t.Sequence[Host]) -> Refusal | None:
     return None
 
 
-def has_stale_data(cluster: Cluster, host: Host) -> bool:
-    """Returns whether the host has data that belongs to no current member of the cluster."""
-    data = host.data_dir
-    if data.is_vacant:
-        return False
-    if data.state in (UNREADABLE, INCOMPLETE, STAGED):
-        return True
-    return data.cluster_id != cluster.cluster_id or cluster.member(data.member_id) is None
-
-
 def check_data_ownership(cluster: Cluster, host: Host, overrides: Overrides) -> Refusal | None:
     """Refuses a host that has the data of a member with another name, or stale data that may not be wiped."""
-    data = host.data_dir
-    if has_stale_data(cluster, host):
-        return _check_may_wipe(cluster, host, overrides)
-    if data.state != DATA:
-        return None
-    member = cluster.member(data.member_id)
-    if member is not None and member.is_started and member.name != host.name:
-        return Refusal(
-            codes.AMBIGUOUS_IDENTITY,
-            f"the data directory of {host.name} belongs to member {member.name} ({hex_id(member.member_id)})",
-            advise(
-                "Set {} to {} for this host, or move the data back to its original host.",
-                terms.option("name"),
-                member.name,
-            ),
-        )
+    stale = stale_data(cluster, host)
+    if stale:
+        return _check_may_wipe(stale, host, overrides)
+    owner = cluster.member(host.data_dir.member_id) if host.data_dir.state == DATA else None
+    if owner is not None and owner.is_started and owner.name != host.name:
+        return data_of_other_member(host, owner)
     return None
 
 
-def _check_may_wipe(cluster: Cluster, host: Host, overrides: Overrides) -> Refusal | None:
+def _check_may_wipe(stale: Refusal, host: Host, overrides: Overrides) -> Refusal | None:
     """Refuses a host with stale data, unless the user allows a wipe. Another cluster's member must also be stopped."""
-    data = host.data_dir
     may_wipe = overrides.may_wipe(host)
     wipe = _wipe_advice(host, overrides)
-    if data.state in (UNREADABLE, INCOMPLETE, STAGED):
-        if may_wipe:
-            return None
-        return stale_data_refusal(f"the data directory of {host.name} holds no usable member data: {data.reason}", wipe)
-    if data.cluster_id != cluster.cluster_id:
-        if may_wipe and not host.is_running:
-            return None
-        usage = "runs as a member" if host.is_running else "has the data of a member"
-        return Refusal(
-            codes.CLUSTER_ID_MISMATCH,
-            f"{host.name} {usage} of cluster {hex_id(data.cluster_id)}, but this group's cluster is "
-            f"{hex_id(cluster.cluster_id)}",
-            either("Remove the host from the group.", advise("Stop etcd on it and wipe its data ({}).", wipe)),
-        )
-    if may_wipe:
+    if stale.code == codes.STALE_DATA:
+        return None if may_wipe else stale_data_refusal(stale.message, wipe)
+    if may_wipe and not host.is_running:
         return None
-    return stale_data_refusal(
-        f"{host.name} has the data of member {hex_id(data.member_id)}, which was removed from the cluster", wipe
+    return stale._replace(
+        next_step=either("Remove the host from the group.", advise("Stop etcd on it and wipe its data ({}).", wipe))
     )

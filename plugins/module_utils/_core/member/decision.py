@@ -15,8 +15,9 @@ from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
 from ..state.quorum import READY_LAG, is_healthy, lag_of
-from .identity import find
-from .plan import FOLLOWER, LEADER, PRESENT, PROMOTED, Goal, Plan, Verdict, has_peer_urls, needs_release_check
+from ..state.registrations import is_joining
+from .identity import find, registered_name_matches
+from .plan import ABSENT, FOLLOWER, LEADER, PRESENT, PROMOTED, Goal, Plan, Verdict, has_peer_urls, needs_release_check
 from .suggestions import advertised_hosts, name_has_one_meaning
 
 _CODES_EXPLAINED_BY_PROBES = (
@@ -32,7 +33,7 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
     # The member order is arbitrary and must not affect the result or its messages.
     cluster = replace(cluster, members=tuple(sorted(cluster.members, key=lambda member: member.member_id)))
     verdict = _plan_observed(cluster, goal)
-    if goal.assumes_join and isinstance(verdict, Refusal):
+    if goal.assumes_join and isinstance(verdict, Refusal) and not verdict.final:
         return _predict_promotion(cluster, goal, verdict)
     return verdict
 
@@ -53,7 +54,11 @@ def _plan_observed(cluster: Cluster, goal: Goal) -> Verdict:
 def select(cluster: Cluster, goal: Goal) -> Member | Refusal | None:
     """Returns the member that the goal selects, or None. Refuses if it could mean several."""
     match = find(cluster, goal.identity, updates_urls=goal.state == PRESENT)
-    if not isinstance(match, Member) or codes.AMBIGUOUS_NAME in goal.accept:
+    if not isinstance(match, Member):
+        return match
+    if goal.state == ABSENT and (contradiction := registered_name_matches(cluster, goal.identity, match)):
+        return contradiction
+    if codes.AMBIGUOUS_NAME in goal.accept:
         return match
     if goal.identity.member_ids or (goal.identity.peer_urls and has_peer_urls(match, goal)):
         return match
@@ -86,7 +91,7 @@ def _predict_promotion(cluster: Cluster, goal: Goal, refusal: Refusal) -> Verdic
     assumed = assume_join(cluster, goal, refusal)
     if isinstance(assumed, Refusal):
         return assumed
-    verdict = plan(assumed.cluster, replace(goal, assumes_join=False))
+    verdict = plan(assumed.cluster, replace(goal, assumes_join=False, host=None))
     if isinstance(verdict, Refusal):
         return verdict
     return verdict._replace(warnings=(assumed.warning, *verdict.warnings), assumed=assumed.cluster)
@@ -94,6 +99,12 @@ def _predict_promotion(cluster: Cluster, goal: Goal, refusal: Refusal) -> Verdic
 
 def _plan_for_member(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     """Plans for the member that the goal selects, without the preconditions."""
+    if goal.host is not None:
+        from .local_data import check_local_data  # pylint: disable=import-outside-toplevel
+
+        refusal = check_local_data(cluster, goal.host, target)
+        if refusal:
+            return refusal
     if goal.check_result is not None:
         refusal = goal.check_result(cluster, target)
         if refusal:
@@ -125,6 +136,14 @@ def target_of(cluster: Cluster, goal: Goal) -> Member | None:
     """Returns the member that the goal selects; None if there is none, or if its identity is ambiguous."""
     match = select(cluster, goal)
     return match if isinstance(match, Member) else None
+
+
+def members_with_possible_records(cluster: Cluster, goal: Goal) -> list[Member]:
+    """Returns the members whose registration the goal depends on, or whose record it makes obsolete."""
+    if goal.state not in (PRESENT, PROMOTED, ABSENT):
+        return []
+    target = None if goal.state == PRESENT else target_of(cluster, goal)
+    return [member for member in cluster.members if is_joining(member) or member == target]
 
 
 def needs_verification(cluster: Cluster, goal: Goal) -> bool:

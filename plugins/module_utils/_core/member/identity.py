@@ -4,7 +4,7 @@
 """Finds the member that a goal refers to. Matching is exact: 10.0.0.2 is not 10.0.0.21, and pg1 is not pg10.
 
 etcd identifies members only by ID. Names need not be unique (server/etcdserver/api/membership/cluster.go), and a member
-that never started has no name.
+that never started has no name, unless this collection has recorded one.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from ..refusals.advice import Advice, advise, in_order
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
 from ..state.peer_urls import addresses, comparable_urls
+from ..state.registrations import has_name, was_registered_under_other_name
 
 _HEXADECIMAL = re.compile(r"(0x)?[0-9a-f]{1,16}", re.IGNORECASE)
 _DECIMAL = re.compile(r"[0-9]{1,20}")
@@ -105,7 +106,7 @@ def _find_by_name(
     """
     if not identity.name:
         return None
-    with_name = [member for member in cluster.members if member.name == identity.name]
+    with_name = [member for member in cluster.members if has_name(cluster, member, identity.name)]
     has_other_selector = bool(identity.member_ids or (identity.peer_urls and not updates_urls))
     if has_other_match:
         if len(with_name) > 1 or identity.name == _DEFAULT_NAME:
@@ -171,6 +172,13 @@ def _reconcile(
             )
         )
     return selected
+
+
+def registered_name_matches(cluster: Cluster, identity: Identity, match: Member) -> Refusal | None:
+    """Refuses a match by peer URLs alone with an unstarted member that was registered under another name."""
+    if match.is_started or identity.member_ids or not was_registered_under_other_name(cluster, match, identity.name):
+        return None
+    return _ambiguous(f"the {match.label} was registered under another name than {identity.name}")
 
 
 def _urls_text(identity: Identity) -> str:

@@ -62,6 +62,11 @@ def environment(cluster: Cluster, joiner: Member, joiner_name: str = "") -> dict
     }
 
 
+def needs_start(cluster: Cluster, joiner: Member, is_data_in_use: bool) -> bool:
+    """Returns whether etcd must be started. A member that is still loading its data runs, but does not respond."""
+    return not is_data_in_use and not cluster.is_running(joiner.member_id)
+
+
 def _name_from_id(member: Member, names: dict[int, str]) -> str:
     """Returns a name that is based on the member's ID and is not among `names`."""
     name = f"member-{hex_id(member.member_id)}"

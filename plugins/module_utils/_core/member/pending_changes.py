@@ -11,6 +11,7 @@ from ..refusals.advice import Advice, Text, advise
 from ..refusals.refusal import Check, Refusal, Stall
 from ..state.model import Cluster, Member
 from ..state.quorum import is_catching_up, quorum_of
+from ..state.registrations import is_joining
 from ..state.steps import ADD_LEARNER, ADD_VOTER, REMOVE, Step
 
 # A promotion takes up to 11 s to test the connections to the learner (link_evidence.PROBE_SECONDS).
@@ -22,7 +23,7 @@ def pending_join_checks(cluster: Cluster, step: Step, target: Member | None = No
 
     They are separate so that accepting one refusal does not accept the other.
     """
-    if target is not None and (target.is_learner or not target.is_started):
+    if target is not None and is_joining(target):
         return ()
     return (lambda: no_learner(cluster, step), lambda: no_unstarted_voter(cluster, step))
 

@@ -12,8 +12,12 @@ from ..refusals.advice import Text
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
 from ..state.peer_urls import comparable_urls
+from ..state.registrations import is_joining
 from ..state.steps import Step
 from .identity import Identity
+
+if t.TYPE_CHECKING:
+    from ..state.hosts import Host
 
 PRESENT = "present"
 PROMOTED = "promoted"
@@ -38,9 +42,9 @@ class Goal:
     release: the etcd version that a new member will run; empty if unknown.
     is_log_clean: whether etcd 3.7 can read every entry that the other members would send it; None if unknown.
     local_member_id: the ID of the member on the host that is about to restart etcd; 0 if unknown.
+    host: the host on which the member runs or will run; None if the task has not inspected it.
     assumes_join: in check mode, a promotion assumes that earlier tasks have registered and started the member.
     is_interim: further changes follow, so the fault tolerance after this one is no reason for a warning.
-    was_found: the member existed earlier in this task, so its absence proves that it was removed.
     check_result: refuses, before any change, if the caller could not return its result for the member.
     """
 
@@ -53,10 +57,10 @@ class Goal:
     release: str = ""
     is_log_clean: bool | None = None
     local_member_id: int = 0
+    host: Host | None = None
     assumes_join: bool = False
     check_result: MemberCheck | None = None
     is_interim: bool = False
-    was_found: bool = False
 
 
 def has_peer_urls(target: Member, goal: Goal) -> bool:
@@ -66,7 +70,7 @@ def has_peer_urls(target: Member, goal: Goal) -> bool:
 
 def needs_release_check(goal: Goal, target: Member) -> bool:
     """Returns whether the goal names the version of a member that has not finished joining."""
-    return bool(goal.release) and (target.is_learner or not target.is_started)
+    return bool(goal.release) and is_joining(target)
 
 
 class Plan(t.NamedTuple):

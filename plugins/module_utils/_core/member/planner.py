@@ -23,6 +23,7 @@ from . import (
     promotion,
     reachability,
     removal,
+    unmatched,
     update,
     url_conflicts,
 )
@@ -184,12 +185,10 @@ def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict
     """Plans the removal of a member, after a leadership transfer if it is the leader."""
     if target is None:
         checks = (
-            lambda: removal.id_not_rounded(cluster, goal.identity),
-            lambda: removal.no_member_meant(cluster, goal.identity),
+            lambda: unmatched.id_not_rounded(cluster, goal.identity),
+            lambda: unmatched.no_member_meant(cluster, goal.identity),
         )
-        return _checked_plan(
-            goal, Plan(warnings=plan_warnings.alarm_warnings(cluster)), () if goal.was_found else checks
-        )
+        return _checked_plan(goal, Plan(warnings=plan_warnings.alarm_warnings(cluster)), checks)
     remove = Step(REMOVE, target.member_id, target.name, target.peer_urls)
     warnings = plan_warnings.alarm_warnings(cluster)
     if not goal.is_interim:

@@ -18,6 +18,7 @@ from ..refusals.refusal import Refusal
 from ..state.link_evidence import PROBE_SECONDS
 from ..state.model import BROKEN, SUSPECT, UNKNOWN, UNTESTED, WORKING, Cluster, Link, Member
 from ..state.quorum import quorum_of
+from ..state.registrations import has_registered_urls
 
 
 def snapshot_can_arrive(cluster: Cluster, learner: Member) -> Refusal | None:
@@ -53,6 +54,9 @@ def voters_can_connect(cluster: Cluster, learner: Member) -> Refusal | None:
     if not broken and _fails_probe(cluster, learner):
         return _failed_probe_refusal(cluster, learner)
     undecided = _links_to(cluster, learner, SUSPECT, UNTESTED)
+    if has_registered_urls(cluster, learner):
+        # Only these URLs can have been used to open a stream, so there is no need to wait for etcd's own probe.
+        undecided = [link for link in undecided if not link.has_heartbeats]
     if undecided:
         return Refusal(
             codes.CLUSTER_UNSETTLED,

@@ -24,7 +24,7 @@ _MIN_ID_PREFIX = 6
 # Programs print a 64-bit float with at least so many significant digits.
 _MIN_FLOAT_DIGITS = 15
 # k3s and RKE2 append this to the host's name.
-_RANDOM_SUFFIX = re.compile(r"-[0-9a-f]{8}$")
+RANDOM_SUFFIX = re.compile(r"-[0-9a-f]{8}$")
 
 # The names and addresses of each member's host.
 Hosts = t.Mapping[Member, t.AbstractSet[str]]
@@ -127,7 +127,7 @@ def _refers_to(member: Member, hosts: t.AbstractSet[str], word: str) -> bool:
     (address,) = addresses((url,))
     return (
         address in member_addresses
-        or _is_among(address, {member.name, _RANDOM_SUFFIX.sub("", member.name), *hosts})
+        or _is_among(address, {member.name, RANDOM_SUFFIX.sub("", member.name), *hosts})
         or _has_id(member, _possible_ids(word))
     )
 

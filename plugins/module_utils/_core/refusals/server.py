@@ -7,13 +7,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ..state.model import Cluster, EndpointHealth
+from ..state.model import BROKEN, Cluster, EndpointHealth
 from ..state.projection import project
 from ..state.quorum import Quorum, quorum_of
 from ..state.steps import Step
 from . import refusal as codes
 from . import terms
 from .advice import Advice, Text, advise
+from .quorum import join_labels
 from .refusal import Refusal
 
 
@@ -28,6 +29,32 @@ def unsettled_refusal(step: Step, cluster: Cluster, server_error: str) -> Refusa
         "each other for 5 s",
         "If this persists, check the network between the peer URLs. Start or remove any voting member that is down.",
         before=quorum_of(cluster),
+    )
+
+
+def with_inactive_peers_as_cause(cluster: Cluster, unsettled: Refusal) -> Refusal:
+    """Returns an `unsettled_refusal` with a restart as its next step, if etcd is wrong about its connections.
+
+    A late failure of an old connection marks a peer as inactive until one of the two members reconnects.
+    """
+    voter_ids = {voter.member_id for voter in cluster.voters}
+    links = [link for link in cluster.links if {link.source_id, link.target_id} <= voter_ids]
+    mistaken_ids = [link.source_id for link in links if link.has_wrong_gauge]
+    if not mistaken_ids or any(link.state == BROKEN for link in links):
+        return unsettled
+    mistaken = [voter for voter in cluster.voters if voter.member_id in mistaken_ids]
+    member = min(mistaken, key=lambda voter: (voter.member_id == cluster.leader_id, voter.name))
+    variables = {"members": member.name}
+    outage = ""
+    if not quorum_of(cluster).fault_tolerance:
+        variables["accept"] = codes.WOULD_LOSE_QUORUM
+        outage = " Writes pause until it is back."
+    restart = Advice("systemctl restart", terms.playbook("restart", **variables))
+    return unsettled._replace(
+        message=f"{unsettled.message}; the connections work, but are marked as inactive on {join_labels(mistaken)}",
+        next_step=advise(
+            "Restart {} ({}), which resets its connections, then run this again.{}", member.name, restart, outage
+        ),
     )
 
 

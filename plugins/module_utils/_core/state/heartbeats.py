@@ -16,9 +16,9 @@ import typing as t
 from .versions import minor_of
 
 SENDER_ID = 0
+STREAMS_PER_PEER = 2
 
 _INTERVAL_SECONDS = 5 / 3
-_STREAMS_PER_PEER = 2
 # The largest difference between the delays of two heartbeats.
 _JITTER_SECONDS = 0.5
 # The encoded size of a heartbeat, by minor version.
@@ -33,9 +33,9 @@ def size_for(versions: t.Iterable[str]) -> int:
 
 def min_count(peers: int, seconds: float) -> int:
     """Returns the minimum number of heartbeats that a member receives from `peers` peers within `seconds`."""
-    return peers * _STREAMS_PER_PEER * int((seconds - _JITTER_SECONDS) / _INTERVAL_SECONDS)
+    return peers * STREAMS_PER_PEER * int((seconds - _JITTER_SECONDS) / _INTERVAL_SECONDS)
 
 
 def max_count(peers: int, seconds: float) -> int:
     """Returns the maximum number of heartbeats that a member receives from `peers` peers within `seconds`."""
-    return peers * _STREAMS_PER_PEER * (int((seconds + _JITTER_SECONDS) / _INTERVAL_SECONDS) + 1)
+    return peers * STREAMS_PER_PEER * (int((seconds + _JITTER_SECONDS) / _INTERVAL_SECONDS) + 1)

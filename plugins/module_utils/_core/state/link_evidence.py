@@ -12,6 +12,7 @@ broken link (etcd 3.4 to 3.7, server/etcdserver/api/rafthttp):
   failure of an old connection, it can stay 0 although all streams work. The received `heartbeats` then outweigh it.
 - The round-trip time is 0 until a probe has succeeded. It then keeps its value, and any etcd answers the probe.
 - The target writes a heartbeat to the stream every 1.7 s. Its byte count also includes its messages to the leader.
+  The receiver counts the heartbeats of all peers together. A stream outlives a change of the peer URL.
 """
 
 from __future__ import annotations
@@ -140,6 +141,7 @@ def _assess_link(cluster: Cluster, history: History, source: int, target: int) -
         state = _inactive_state(cluster, series, source)
     if state in (SUSPECT, UNTESTED) and _duration(series) >= PROBE_SECONDS:
         state = BROKEN if state == SUSPECT else UNKNOWN
+    awaits_probe = latest.is_active and state in (SUSPECT, UNTESTED)
     return Link(
         source,
         target,
@@ -147,6 +149,8 @@ def _assess_link(cluster: Cluster, history: History, source: int, target: int) -
         is_active=latest.is_active or state == WORKING,
         has_connected=latest.probe_seconds > 0,
         loses_messages=state == BROKEN and len(sent_totals) > 1,
+        has_wrong_gauge=state == WORKING and not latest.is_active,
+        has_heartbeats=awaits_probe and _hears_every_peer(cluster, _latest_readings(series, STREAM_SECONDS), source),
     )
 
 
@@ -176,28 +180,57 @@ def _inactive_state(cluster: Cluster, series: History, source: int) -> str:
     """
     if _duration(series) < STREAM_SECONDS:
         return SUSPECT
-    heartbeat_bytes = heartbeats.size_for(cluster.versions)
-    if not heartbeat_bytes:
+    if not heartbeats.size_for(cluster.versions):
         return BROKEN
     latest = series[-1]
-    peer_count = sum(
-        member.member_id in latest.running or latest.peer_counters(source, member.member_id).is_active
-        for member in cluster.members
-        if member.member_id != source
-    )
-
-    def heartbeats_since(reading: Reading) -> float:
-        earlier_bytes = reading.peer_counters(source, heartbeats.SENDER_ID).received_bytes
-        return (latest.peer_counters(source, heartbeats.SENDER_ID).received_bytes - earlier_bytes) / heartbeat_bytes
-
+    peer_count = _peer_count(cluster, series[-1:], source)
     recent = _latest_readings(series, STREAM_SECONDS)
-    if heartbeats_since(recent[0]) < heartbeats.min_count(peer_count, _duration(recent)):
+    if _heartbeats_between(cluster, recent[0], latest, source) < heartbeats.min_count(peer_count, _duration(recent)):
         return BROKEN
     for reading in series[: series.index(recent[0]) + 1]:
-        if heartbeats_since(reading) > heartbeats.max_count(peer_count - 1, latest.ended - reading.began):
+        if _shows_all_streams(cluster, reading, latest, source, peer_count):
             return WORKING
     # The more peers there are, the longer it takes to show that none is missing.
     return SUSPECT
+
+
+def _hears_every_peer(cluster: Cluster, readings: History, source: int) -> bool:
+    """Returns whether some period of these readings shows that a member has streams from all of its running peers."""
+    # The most telling periods begin just before a heartbeat, and end just after one.
+    arrivals = [
+        (before, after)
+        for before, after in zip(readings, readings[1:])
+        if _heartbeat_bytes(after, source) > _heartbeat_bytes(before, source)
+    ]
+    if not arrivals or not heartbeats.size_for(cluster.versions):
+        return False
+    peer_count = _peer_count(cluster, readings, source)
+    periods = itertools.combinations_with_replacement(arrivals, 2)
+    return any(_shows_all_streams(cluster, first[0], last[1], source, peer_count) for first, last in periods)
+
+
+def _shows_all_streams(cluster: Cluster, first: Reading, last: Reading, source: int, peer_count: int) -> bool:
+    """Returns whether a member has received more heartbeats between two readings than all peers but one can send."""
+    others = heartbeats.max_count(peer_count - 1, last.ended - first.began)
+    return _heartbeats_between(cluster, first, last, source) >= others + heartbeats.STREAMS_PER_PEER
+
+
+def _heartbeats_between(cluster: Cluster, first: Reading, last: Reading, source: int) -> float:
+    """Returns how many heartbeats a member has received between two readings. Their size must be known."""
+    return (_heartbeat_bytes(last, source) - _heartbeat_bytes(first, source)) / heartbeats.size_for(cluster.versions)
+
+
+def _heartbeat_bytes(reading: Reading, source: int) -> float:
+    return reading.peer_counters(source, heartbeats.SENDER_ID).received_bytes
+
+
+def _peer_count(cluster: Cluster, readings: History, source: int) -> int:
+    """Returns the number of peers that may have sent heartbeats to a member during these readings."""
+    peer_ids = {member.member_id for member in cluster.members} - {source}
+    return sum(
+        any(peer_id in reading.running or reading.peer_counters(source, peer_id).is_active for reading in readings)
+        for peer_id in peer_ids
+    )
 
 
 def _stream_state(latest: PeerCounters, sent_totals: set[float], seconds: float) -> str:

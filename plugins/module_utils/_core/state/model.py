@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 NOSPACE = "NOSPACE"
 CORRUPT = "CORRUPT"
@@ -258,6 +258,8 @@ class Link(t.NamedTuple):
 
     has_connected: the source could connect at some time.
     loses_messages: the target still writes to the stream that the source has lost, as after packets are dropped.
+    has_wrong_gauge: the connection works, but the source has it marked as inactive.
+    has_heartbeats: the link is suspect or untested, but the target's heartbeats reach the source on a stream.
     """
 
     source_id: int
@@ -266,6 +268,8 @@ class Link(t.NamedTuple):
     is_active: bool = True
     has_connected: bool = False
     loses_messages: bool = False
+    has_wrong_gauge: bool = False
+    has_heartbeats: bool = False
 
 
 class PeerView(t.NamedTuple):
@@ -313,6 +317,7 @@ class Cluster:
     lost_vote_ids: members that are listed as voting members, but that Raft treats as learners.
     disconnected_pairs: the IDs of members that both follow the leader, but cannot reach each other.
     slow_disks: empty unless the disks were watched.
+    registration_ttls: by member ID, the record of a join (see `registrations`). Only membership changes read them.
     removed_ids: members that respond but are no longer in the member list.
     cluster_version, feature_gates, metrics (by member ID): empty unless requested. The version has the form 3.6.0.
     """
@@ -337,6 +342,7 @@ class Cluster:
     transfers: tuple[Transfer, ...] = ()
     lost_vote_ids: tuple[int, ...] = ()
     slow_disks: tuple[SlowDisk, ...] = ()
+    registration_ttls: t.Mapping[int, int] = field(default_factory=dict, hash=False)
     removed_ids: tuple[int, ...] = ()
     authenticated: bool = False
     cluster_version: str = ""

@@ -23,9 +23,10 @@ ELECTION_WAIT_SECONDS = 5.0
 SETTLE_TIMEOUT_SECONDS = 15.0
 # A placeholder until the cluster has been observed.
 UNKNOWN_CLUSTER = Cluster(0, ())
-_FIRST_PAUSE = 0.05
+_SHORTEST_PAUSE = 0.1
 _LONGEST_PAUSE = 0.5
-_BACKOFF_FACTOR = 1.5
+# A pause is this fraction of the time waited so far, which limits how much longer than necessary a wait takes.
+_PAUSE_FRACTION = 0.04
 
 _LEARNER_CODES = (codes.LEARNER_NOT_STARTED, codes.LEARNER_NOT_LIVE, codes.LEARNER_NOT_READY)
 
@@ -55,7 +56,6 @@ class Waiter:
         self._code_since = self._started
         self._policy = ""
         self._policy_since = self._started
-        self._pause = _FIRST_PAUSE
         self._watch: Watch | None = None
         self._stall: Stall | None = None
         self._stall_since = self._started
@@ -75,8 +75,7 @@ class Waiter:
         is_over = is_over_limit or now - self._started >= self._wait_timeout
         if (self._has_stalled(refusal.stall, now) or is_over) and elapsed >= refusal.min_wait:
             raise Refused(self._with_duration(refusal, elapsed))
-        self._clock.sleep(self._pause)
-        self._pause = min(self._pause * _BACKOFF_FACTOR, _LONGEST_PAUSE)
+        self._clock.sleep(min(max(elapsed * _PAUSE_FRACTION, _SHORTEST_PAUSE), _LONGEST_PAUSE))
 
     def record_progress(self, since: float | None = None) -> None:
         """Records that the operation has advanced, so that the next refusal begins a new wait.
@@ -122,7 +121,6 @@ class Waiter:
                 self._watch = None
             self._code = refusal.code
             self._code_since = now
-            self._pause = _FIRST_PAUSE
             self.waits.append(Wait(refusal.code, refusal.message, 0.0))
         self.waits[-1] = Wait(refusal.code, refusal.message, round(now - self._code_since, 2))
 

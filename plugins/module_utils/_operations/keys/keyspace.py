@@ -168,7 +168,7 @@ class Keyspace:
 
     def _is_lease_gone(self, lease: int) -> bool:
         """Returns whether a lease no longer exists in the cluster; False for 0, which means no lease."""
-        return lease != 0 and not self._send(lambda endpoint: endpoint.lease_exists(lease))
+        return lease != 0 and not self._send(lambda endpoint: endpoint.lease_ttl(lease))
 
     def _txn(self, request: dict[str, t.Any]) -> TxnResult:
         return self._send(lambda endpoint: endpoint.txn(request))

@@ -17,9 +17,9 @@ from dataclasses import replace
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._core.member.decision import needs_verification, plan, target_of
+from ..._core.member.decision import members_with_possible_records, needs_verification, plan, target_of
 from ..._core.member.identity import Identity
-from ..._core.member.plan import ABSENT, Goal, Plan
+from ..._core.member.plan import ABSENT, PRESENT, Goal, Plan
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.advice import Text
 from ..._core.refusals.preconditions import check_changeable
@@ -31,8 +31,10 @@ from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused, Wait
 from ..cluster.observe import observe
 from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
+from .registry import Registry
 
 if t.TYPE_CHECKING:
+    from ..._core.state.hosts import Host
     from .executor import Executor
 
 
@@ -46,6 +48,7 @@ class Outcome(t.NamedTuple):
     waits: tuple[Wait, ...]
     warnings: tuple[Text, ...]
     target: Member | None
+    host: Host | None = None
 
 
 def apply(
@@ -56,10 +59,14 @@ def apply(
     stall_timeout: float,
     check_mode: bool,
     clock: Clock = time,
+    inspect_host: t.Callable[[], Host] | None = None,
 ) -> Outcome:
-    """Converges the cluster to the goal. Timeouts are in seconds. Raises ApplyFailed."""
+    """Converges the cluster to the goal. Timeouts are in seconds. Raises ApplyFailed.
+
+    `inspect_host` returns the current state of the member's host, if the task runs there.
+    """
     waiter = Waiter(clock, wait_timeout=wait_timeout, stall_timeout=stall_timeout)
-    return _Loop(pool, goal, waiter, clock, check_mode=check_mode).run()
+    return _Loop(pool, goal, waiter, clock, inspect_host, check_mode=check_mode).run()
 
 
 class _Progress:
@@ -88,12 +95,23 @@ class _Progress:
 class _Loop:
     """One run of `apply`."""
 
-    def __init__(self, pool: EndpointPool, goal: Goal, waiter: Waiter, clock: Clock, *, check_mode: bool) -> None:
+    def __init__(
+        self,
+        pool: EndpointPool,
+        goal: Goal,
+        waiter: Waiter,
+        clock: Clock,
+        inspect_host: t.Callable[[], Host] | None,
+        *,
+        check_mode: bool,
+    ) -> None:
         self._pool = pool
         self._goal = goal
         self._waiter = waiter
         self._check_mode = check_mode
         self._clock = clock
+        self._inspect_host = inspect_host
+        self._registry = Registry(pool)
         self._progress = _Progress()
         self._executor: Executor | None = None
 
@@ -101,11 +119,16 @@ class _Loop:
         """Runs the loop and releases the lock. Raises ApplyFailed, with the steps that were done before the failure."""
         progress = self._progress
         try:
-            return self._run()
+            outcome = self._run()
+            self._update_records(outcome)
+            return outcome
         except (Refused, EtcdError) as cause:
             error = cause
             if self._executor is not None:
                 error = self._executor.final_error(cause)
+                # Without a change, even an unconfirmed one, the announced addition has not happened.
+                if error is cause and not progress.done and progress.latest is not None:
+                    self._registry.prune(progress.latest)
             raise ApplyFailed(error, tuple(progress.done), tuple(self._waiter.waits), progress.latest) from cause
         finally:
             self._release_lock()
@@ -132,6 +155,14 @@ class _Loop:
             if executor.ensure_lock(cluster):
                 self._execute(executor, verdict.steps[0], cluster)
 
+    def _update_records(self, outcome: Outcome) -> None:
+        """Completes the record of a registration, and deletes those of the joins that have ended."""
+        if self._check_mode:
+            return
+        if self._goal.state == PRESENT and outcome.target is not None:
+            self._registry.confirm(outcome.after, outcome.target, self._goal.identity.name)
+        self._registry.prune(outcome.after)
+
     def _explained(self, refusal: Refusal, cluster: Cluster) -> Refusal:
         """Returns a final refusal with its most likely cause, and records the cluster that shows it."""
         from .explanation import explain  # pylint: disable=import-outside-toplevel
@@ -149,7 +180,7 @@ class _Loop:
             return
         target = target_of(cluster, self._goal)
         if target is not None:
-            self._goal = replace(self._goal, identity=Identity(member_ids=(target.member_id,)), was_found=True)
+            self._goal = replace(self._goal, identity=Identity(member_ids=(target.member_id,)))
 
     def _quorum_loss_accepted(self) -> bool:
         """Returns whether the plan is complete and the user accepted losing quorum until the new member starts."""
@@ -161,7 +192,12 @@ class _Loop:
         """Renews the lock and observes the cluster. Records a step that took effect without a response."""
         if self._executor is not None and self._progress.latest is not None:
             self._executor.renew_lock(self._progress.latest)
-        cluster = self._with_verification(self._observe_with_retry())
+        cluster = self._observe_with_retry()
+        cluster = self._registry.read(cluster, members_with_possible_records(cluster, self._goal))
+        cluster = self._with_verification(cluster)
+        if self._inspect_host is not None:
+            # After the cluster, so that a member that is listed as started has already written its data.
+            self._goal = replace(self._goal, host=self._inspect_host())
         self._progress.latest = cluster
         if self._executor is not None:
             applied_step = self._executor.find_applied(cluster)
@@ -218,6 +254,8 @@ class _Loop:
 
     def _execute(self, executor: Executor, step: Step, cluster: Cluster) -> None:
         """Sends the step and, if etcd acknowledges it, waits until the members have applied it."""
+        if step.action in (steps.ADD_LEARNER, steps.ADD_VOTER):
+            self._registry.announce(cluster, step)
         if not executor.request(step, cluster):
             return
         self._record_done(step)
@@ -271,6 +309,7 @@ class _Loop:
             waits=tuple(self._waiter.waits),
             warnings=tuple(progress.warnings),
             target=target_of(after, self._goal),
+            host=self._goal.host,
         )
 
     @staticmethod

@@ -9,11 +9,14 @@ Separate from `apply`, because most tasks change nothing and each import slows d
 from __future__ import annotations
 
 import typing as t
+from contextlib import suppress
 
 from ..._client import errors
 from ..._client.errors import EtcdError
+from ..._core.refusals.server import with_inactive_peers_as_cause
 from ..cluster.exceptions import Refused
 from ..cluster.lock import MembershipLock
+from ..cluster.observe import observe as observe_cluster
 from .request import endpoint_for, request, wait_for_propagation
 from .retries import Refuse, Replan, Retries, WaitFor
 
@@ -90,7 +93,7 @@ class Executor:
         """Waits or raises, as the retry policy decides."""
         decision = self._retries.failed(error, step, cluster, self._observe)
         if isinstance(decision, WaitFor):
-            self._wait_out(decision.refusal, cluster, decision.limit)
+            self._wait_until_settled(decision, cluster)
         elif isinstance(decision, Replan):
             self._pool.record_result(error.endpoint, error)
             self._clock.sleep(decision.pause)
@@ -98,6 +101,15 @@ class Executor:
             raise Refused(decision.refusal)
         else:
             raise decision.error
+
+    def _wait_until_settled(self, decision: WaitFor, cluster: Cluster) -> None:
+        """Waits after etcd has reported an unhealthy cluster. If that lasts, looks for the cause in the links."""
+        try:
+            self._wait_out(decision.refusal, cluster, decision.limit)
+        except Refused as refused:
+            with suppress(EtcdError, Refused):
+                cluster = observe_cluster(self._pool, all_links=True)
+            raise Refused(with_inactive_peers_as_cause(cluster, refused.refusal)) from refused
 
     def wait_for_propagation(self, step: Step, cluster: Cluster) -> str:
         """Waits until all members have applied the step. Returns a warning on timeout."""

@@ -8,8 +8,8 @@ from __future__ import annotations
 import typing as t
 
 from ...member.identity import Identity
-from ...member.removal import may_remain
 from ...member.suggestions import Hosts, advertised_hosts, likely_members, name_has_one_meaning
+from ...member.unmatched import may_remain
 from ...records.cluster import MemberData
 from ...refusals import refusal as codes
 from ...refusals import terms
@@ -53,7 +53,7 @@ def _check_name(run: Run, name: str, members: t.Sequence[MemberData]) -> Refusal
     identity = Identity(name)
     likely = likely_members(hosts, identity)
     if run.operation.removes_member and not leaving_member(run)["id"]:
-        # etcd_member itself refuses if a member is down.
+        # etcd_member itself refuses a name that may mean a member that is down.
         return may_remain(identity, likely, {}, terms.removal)
     if run.operation.replaces_member and name not in run.host_of:
         # A learner is the replacement that an interrupted run has added.

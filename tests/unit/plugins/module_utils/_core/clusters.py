@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
     StatusError,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.peer_urls import normalise
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.registrations import lease_ttl
 
 CLUSTER_ID = 0xC1
 NEWEST_INDEX = 1_000_000
@@ -152,6 +153,11 @@ def cluster(
         live_learner_ids=tuple(host.record.member_id for host in hosts if host.live_learner),
     )
     return replace(observed, **facts)  # type: ignore[arg-type]
+
+
+def registered(observed: Cluster, host: Host, name: str) -> Cluster:
+    """The cluster in which the collection has registered this member under this name."""
+    return replace(observed, registration_ttls={host.record.member_id: lease_ttl(name)})
 
 
 def downgrading(observed: Cluster, target: str = "3.5.0") -> Cluster:

@@ -107,7 +107,7 @@ def store(monkeypatch):
         ScriptedEndpoint, "status", lambda endpoint, **_options: replace(status(endpoint), db_size_quota=0)
     )
     monkeypatch.setattr(ScriptedEndpoint, "txn", lambda _endpoint, request, _timeout=None: found.txn(request))
-    monkeypatch.setattr(ScriptedEndpoint, "lease_exists", lambda _endpoint, lease: lease in found.live_leases)
+    monkeypatch.setattr(ScriptedEndpoint, "lease_ttl", lambda _endpoint, lease: lease in found.live_leases)
     return found
 
 

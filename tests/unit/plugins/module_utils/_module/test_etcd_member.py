@@ -3,17 +3,24 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The options of etcd_member, and their effect on the cluster."""
 
+import fcntl
 from dataclasses import replace
 from functools import partial
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Probe
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import WAL_NAME, new_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_member import ensure_member
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster import liveness
 
 from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, call_on, cluster_of, run_task
-from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, client_url, peer_url
+from tests.unit.plugins.module_utils._operations.scripted_cluster import (
+    CLUSTER_ID,
+    ScriptedCluster,
+    client_url,
+    peer_url,
+)
 
 etcd_member = partial(run_task, "etcd_member")
 
@@ -415,3 +422,50 @@ def test_no_code_allows_the_removal_of_the_last_voter():
 def test_only_the_last_change_warns_of_the_fault_tolerance(is_interim):
     run = call_on(cluster_of(3), ensure_member, name="m3", state="absent", is_interim=is_interim)
     assert (run.done, bool(run.warnings)) == (["remove"], not is_interim)
+
+
+# -- the member's host -------------------------------------------------------------------------------------------------
+
+
+def with_data_of(member_id, data_dir, wal_dir=None):
+    for path in (data_dir / "member/snap/db", (wal_dir or data_dir / "member/wal") / WAL_NAME):
+        path.parent.mkdir(parents=True)
+        path.write_bytes(new_wal(member_id, CLUSTER_ID))
+    return str(data_dir)
+
+
+@pytest.mark.option("data_dir")
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_new_member_with_old_data_is_refused_before_its_registration(tmp_path, check_mode):
+    cluster = ScriptedCluster(3)
+    before = cluster.state()
+    run = etcd_member(cluster, **ADD, data_dir=with_data_of(8, tmp_path), check_mode=check_mode)
+    assert (run.refusal, cluster.state(), cluster.clock.elapsed) == ("stale_data", before, 0)
+    assert etcd_member(cluster, **ADD, data_dir=str(tmp_path / "empty"), check_mode=check_mode)["needs_start"]
+
+
+@pytest.mark.option("wal_dir")
+def test_stopped_member_is_started_only_with_its_wal(tmp_path):
+    cluster = cluster_of(3, stopped={3})
+    data_dir = with_data_of(3, tmp_path / "data", tmp_path / "wal")
+    assert etcd_member(cluster, name="m3", data_dir=data_dir).refusal == "data_lost"
+    assert etcd_member(cluster, name="m3", data_dir=data_dir, wal_dir=str(tmp_path / "wal"))["needs_start"]
+    assert not etcd_member(cluster, name="m3", wal_dir=str(tmp_path / "wal")).ok
+
+
+def test_member_that_has_its_database_open_needs_no_start(tmp_path):
+    data_dir = with_data_of(3, tmp_path)
+    with (tmp_path / "member/snap/db").open() as database:
+        fcntl.flock(database, fcntl.LOCK_EX)
+        assert etcd_member(cluster_of(3, stopped={3}), name="m3", data_dir=data_dir)["needs_start"] is False
+
+
+def test_data_dir_that_cannot_be_read_is_not_taken_for_an_empty_one(tmp_path):
+    (tmp_path / "file").touch()
+    assert etcd_member(ScriptedCluster(3), **ADD, data_dir=str(tmp_path / "file")).refusal == "stale_data"
+
+
+def test_only_a_join_with_data_dir_says_whether_to_start(tmp_path):
+    assert "needs_start" not in etcd_member(ScriptedCluster(3), **ADD).json
+    run = etcd_member(ScriptedCluster(3), **REMOVE, data_dir=str(tmp_path))
+    assert (run.done, "needs_start" in run.json) == (["remove"], False)

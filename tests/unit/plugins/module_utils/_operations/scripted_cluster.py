@@ -115,6 +115,10 @@ class ScriptedCluster:
         self.calls: list[str] = []
         self.request_urls: list[str] = []
         self.lease_ends = 0.0
+        self.leases: dict[int, int] = {}
+        """The TTL of each lease other than the lock, by its ID."""
+        self.lease_error = ""
+        """The error code with which the requests for those leases fail."""
         self.is_silent = False
         self.stopped: set[int] = set()
         """The IDs of the members that are down."""
@@ -227,7 +231,7 @@ class ScriptedCluster:
 
     def state(self) -> dict[str, Any]:
         """Returns a copy of everything that a request can change, except the membership lock."""
-        names = ("members", "leader", "sizes", "compacted", "alarms", "downgrade_target")
+        names = ("members", "leader", "sizes", "compacted", "alarms", "downgrade_target", "leases")
         auth_names = ("users", "user_roles", "roles", "auth_enabled")
         return {name: copy.deepcopy(getattr(self, name)) for name in (*names, *auth_names)}
 
@@ -341,13 +345,24 @@ class ScriptedEndpoint(ScriptedAuth, Endpoint):
         self._cluster.change(self.url, "move", lambda: setattr(self._cluster, "leader", target_id))
 
     def lease_grant(self, lease_id: int, ttl: int, timeout: float | None = None) -> int:
-        assert lease_id == LOCK_LEASE_ID
-        self._cluster.change(self.url, "lock", lambda: self._grant(ttl))
+        if lease_id == LOCK_LEASE_ID:
+            self._cluster.change(self.url, "lock", lambda: self._grant(ttl))
+        else:
+            assert not self.lease_ttl(lease_id)
+            self._cluster.leases[lease_id] = ttl
         return lease_id
 
     def lease_revoke(self, lease_id: int, timeout: float | None = None) -> None:
-        assert lease_id == LOCK_LEASE_ID
-        self._cluster.change(self.url, "unlock", lambda: setattr(self._cluster, "lease_ends", 0.0))
+        if lease_id == LOCK_LEASE_ID:
+            self._cluster.change(self.url, "unlock", lambda: setattr(self._cluster, "lease_ends", 0.0))
+        else:
+            assert self.lease_ttl(lease_id)
+            del self._cluster.leases[lease_id]
+
+    def lease_ttl(self, lease_id: int, timeout: float | None = None) -> int:
+        if self._cluster.lease_error:
+            raise EtcdError(self._cluster.lease_error, "no leases", self.url)
+        return self._cluster.leases.get(lease_id, 0)
 
     def _grant(self, ttl: int) -> None:
         if self._cluster.is_locked:
@@ -382,11 +397,6 @@ class ScriptedEndpoint(ScriptedAuth, Endpoint):
 
     def snapshot(self, silence: float) -> Any:
         raise NotImplementedError
-
-    def _unscripted(self, *_arguments: Any, **_options: Any) -> Any:
-        raise NotImplementedError
-
-    lease_exists = _unscripted
 
     def close(self) -> None:
         pass

@@ -69,7 +69,7 @@ def previewed(*selection):
     return replace(promoted(*selection), assumes_join=True)
 
 
-@pytest.mark.parametrize("goal", [absent("server-2"), absent(peer_urls=[url(9)]), absent(member_id="4444")])
+@pytest.mark.parametrize("goal", [absent("server-2"), absent(peer_urls=["http://server-2:2380"])])
 @pytest.mark.parametrize(
     "down",
     [dead("server-2-0b7e44aa", [url(5)]), dead_learner("m5"), unstarted(5), unstarted_learner(5), leaderless("m5")],

@@ -20,7 +20,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import FOLLOWER, LEADER, STOPPABLE, Goal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.reachability import members_to_probe
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import plan_text
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import CONTEXTS, MODULE, wording
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import (
+    CONTEXTS,
+    MODULE,
+    PLAYBOOK,
+    commands_of,
+    wording,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import (
+    unsettled_refusal,
+    with_inactive_peers_as_cause,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state import model
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Host
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
@@ -33,6 +43,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
     Probe,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import quorum_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import ADD_LEARNER, Step
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -48,6 +59,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
     promoted,
     reached,
     refusal,
+    registered,
     unreached,
     unstarted,
     unstarted_learner,
@@ -382,3 +394,44 @@ def test_a_learner_is_not_verified_in_a_split_cluster():
     observed = without_metrics()
     assert needs_verification(observed, promoted("m4"))
     assert not needs_verification(replace(observed, rival_leader_ids=(1, 2)), promoted("m4"))
+
+
+@pytest.mark.parametrize(
+    ("state", "has_heartbeats", "has_record", "expected"),
+    [
+        (UNTESTED, True, True, "promote m4"),
+        (SUSPECT, True, True, "promote m4"),
+        (UNTESTED, False, True, "cluster_unsettled"),
+        (UNTESTED, True, False, "cluster_unsettled"),
+        (BROKEN, True, True, "peer_url_unreachable"),
+    ],
+)
+def test_heartbeats_confirm_only_the_peer_urls_with_which_a_learner_was_registered(
+    state, has_heartbeats, has_record, expected
+):
+    joiner = learner("m4")
+    observed = cluster(
+        *voters(3), joiner, links=(Link(id_of("m1"), id_of("m4"), state, has_heartbeats=has_heartbeats),)
+    )
+    assert verdict(registered(observed, joiner, "m4") if has_record else observed, promoted("m4")) == expected
+
+
+def mistaken(source, target):
+    return Link(id_of(source), id_of(target), WORKING, has_wrong_gauge=True)
+
+
+@pytest.mark.parametrize(
+    ("size", "links", "variables"),
+    [
+        (2, [mistaken("m1", "m2"), mistaken("m2", "m1")], {"members": "m2", "accept": "would_lose_quorum"}),
+        (3, [mistaken("m1", "m3"), mistaken("m3", "m1")], {"members": "m3"}),
+        (3, [mistaken("m1", "m3"), Link(id_of("m2"), id_of("m3"), BROKEN)], None),
+        (3, [mistaken("m1", "m4")], None),
+        (3, [], None),
+    ],
+)
+def test_an_unhealthy_cluster_needs_a_restart_if_only_the_gauges_are_wrong(size, links, variables):
+    observed = cluster(*voters(size), learner("m4"), links=tuple(links))
+    found = with_inactive_peers_as_cause(observed, unsettled_refusal(Step(ADD_LEARNER), observed, "unhealthy cluster"))
+    restarts = [dict(command.variables) for command in commands_of(found.next_step, PLAYBOOK)]
+    assert (found.code, restarts) == ("cluster_unsettled", [variables] if variables else [])

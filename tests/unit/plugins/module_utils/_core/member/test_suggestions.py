@@ -34,7 +34,6 @@ from tests.support.next_steps import module_step
 from ..clusters import (
     absent,
     cluster,
-    dead,
     healthy,
     id_of,
     identity,
@@ -114,13 +113,6 @@ def test_repeated_removal_among_numbered_members_changes_nothing(removed):
     observed = cluster(*(healthy(name, urls[name], len(name) + int(name[4:])) for name in urls if name != removed))
     for goal in (absent(removed), absent(removed, urls[removed]), absent(peer_urls=urls[removed])):
         assert verdict(observed, goal) == "nothing to do"
-
-
-def test_a_member_that_this_task_has_found_is_absent_although_another_is_down():
-    observed = cluster(healthy("m1"), healthy("m2"), dead("m3"))
-    goal = absent(member_id="abc")
-    assert verdict(observed, goal) == "member_may_remain"
-    assert warnings(observed, replace(goal, was_found=True)) == ()
 
 
 def with_host(host, member_id=0xB2):

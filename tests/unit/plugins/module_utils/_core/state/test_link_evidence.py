@@ -252,3 +252,52 @@ def test_a_stream_that_ends_later_is_noticed():
 def test_the_gauge_decides_on_a_version_with_unknown_heartbeats():
     found = with_stuck_gauge(3, 5, lambda now: received_heartbeats(now, (0, 0)), version="3.99.0")
     assert evidence.disconnected_pairs(*found)
+
+
+def test_a_wrong_gauge_is_reported_only_for_a_link_that_works():
+    for phases, expected in (((0, 0), {(A, LEADER), (A, B)}), ((0,), set())):
+        _observed, links = with_stuck_gauge(3, 11, lambda now, phases=phases: received_heartbeats(now, phases))
+        assert {(one.source_id, one.target_id) for one in links if one.has_wrong_gauge} == expected
+
+
+def leader_hears_learner(size, seconds, received, is_active=True, version="3.6.18"):
+    """Whether ten readings per second show the heartbeats of the last member on the leader."""
+    observed = cluster(*voters(size), version=version)
+    member_ids = [member.member_id for member in observed.members]
+    found = ()
+    for now in (step / 10 for step in range(int(10 * seconds) + 1)):
+        counters = {peer: never_probed(now, is_active=is_active) for peer in member_ids[1:]}
+        counters[0] = PeerCounters(received_bytes=received(now))
+        reading = evidence.Reading(now, now + 0.02, {LEADER: counters}, frozenset(member_ids), frozenset())
+        found = evidence.with_reading(found, reading)
+    return link(found, LEADER, member_ids[-1], observed).has_heartbeats
+
+
+@pytest.mark.parametrize("phases", PHASES)
+@pytest.mark.parametrize(("size", "seconds"), [(2, 1.7), (3, 2.6), (4, 3.4)])
+def test_heartbeats_show_a_stream_before_the_first_probe(size, seconds, phases):
+    assert leader_hears_learner(size, seconds, lambda now: received_heartbeats(now, phases[: size - 1]))
+
+
+@pytest.mark.parametrize("phases", PHASES)
+@pytest.mark.parametrize("size", [2, 3, 4, 7])
+@pytest.mark.parametrize("first_delay", [0, 0.45])
+def test_the_heartbeats_of_the_other_peers_show_no_stream(size, phases, first_delay):
+    def received(now):
+        return received_heartbeats(now - first_delay if now < 2 else now, [phase + 2 for phase in phases[: size - 2]])
+
+    assert not any(leader_hears_learner(size, seconds, received) for seconds in (1, 2, 3, 4, 6))
+
+
+def test_one_late_heartbeat_of_another_peer_shows_no_stream():
+    assert not leader_hears_learner(3, 3, lambda now: received_heartbeats(now, (0,)) + 20 * (now > 1.5))
+
+
+def test_heartbeats_count_only_if_they_are_recent_and_nothing_contradicts_them():
+    def received(now):
+        return received_heartbeats(min(now, 2), (0,))
+
+    assert leader_hears_learner(2, 2, received)
+    assert not leader_hears_learner(2, 6, received)
+    assert not leader_hears_learner(2, 2, received, is_active=False)
+    assert not leader_hears_learner(2, 2, received, version="3.99.0")

@@ -202,7 +202,8 @@ def check(case: Case) -> None:
         assert (cluster.voters, cluster.learners, cluster.leader) == RESULTS[case.call]
     else:
         assert result.done == ()
-        assert cluster.state() == before
+        # The record of an addition that may still be applied stays.
+        assert {**cluster.state(), "leases": {}} == before
     assert cluster.count(case.call) == case.requests
     if case.goal == PROMOTE:
         # A promotion first waits for the evidence that the voting members can connect to the learner.

@@ -61,12 +61,13 @@ def test_only_remove_takes_an_id(entry_point, expected):
 @pytest.mark.parametrize(
     ("other", "expected"),
     [
-        (member(4, healthy=False), ["member_may_remain"]),
+        (member(4, healthy=False), []),
+        (member(4, healthy=False, name="server-4"), ["member_may_remain"]),
         (member(4, healthy=False, name=""), ["member_may_remain"]),
         (member(4, healthy=False, name="n9.example.org", is_learner=True), []),
     ],
 )
-def test_replace_resumes_with_its_learner_but_not_beside_a_voter_that_is_down(other, expected):
+def test_replace_resumes_with_its_learner_but_not_beside_a_voter_that_it_may_mean(other, expected):
     assert codes(refusals("replace", "n9", [*THREE, other])) == expected
 
 
