@@ -57,7 +57,7 @@ def main() -> int:
         "imports": lambda: imports.measure(arguments.rounds or 20),
         "testbed": lambda: testbed.measure(arguments.rounds or 20),
         "availability": lambda: _availability(
-            arguments.rounds or 5, arguments.release or list(RELEASES), arguments.plot
+            arguments.rounds or 5, arguments.release or list(RELEASES), arguments.plot, arguments.profile
         ),
         "snapshot": lambda: snapshot.measure(arguments.rounds or 5, arguments.size or snapshot.SIZES),
         "role": lambda: _role(arguments.rounds or 3, arguments),
@@ -80,8 +80,8 @@ def main() -> int:
     return 0 if all(target.is_met or target.limit for target in targets) else 1
 
 
-def _availability(rounds: int, versions: list[str], file: Path) -> list[Target]:
-    samples, targets = availability.measure(rounds, [releases.find(version).version for version in versions])
+def _availability(rounds: int, versions: list[str], file: Path, profile: bool) -> list[Target]:
+    samples, targets = availability.measure(rounds, [releases.find(version).version for version in versions], profile)
     # matplotlib is slow to import, and only this benchmark needs it.
     from .plot import draw
 
@@ -173,7 +173,7 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument(
         "--profile",
         action="store_true",
-        help="role, restore, backups: print the time of each task even if the targets are met",
+        help="availability, role, restore, backups: print the time of each task even if the targets are met",
     )
     parser.add_argument(
         "--size",

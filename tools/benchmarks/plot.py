@@ -16,15 +16,15 @@ from matplotlib import pyplot as plt  # after selecting the backend
 
 from ..figure_files import save_figure
 from .availability import CHANGES, ELECTION_SECONDS, Sample, reports_for
-from .operators import Baseline, Etcdctl, EtcdctlWithLearners, MemberModule
+from .operators import BASELINE, CAREFUL_ETCDCTL, MODULE, PLAIN_ETCDCTL
 
 COLOURS = {
-    Baseline.name: "#6e7781",
-    MemberModule.name: "#1a7f37",
-    EtcdctlWithLearners.name: "#0969da",
-    Etcdctl.name: "#cf222e",
+    BASELINE.name: "#6e7781",
+    MODULE.name: "#1a7f37",
+    CAREFUL_ETCDCTL.name: "#0969da",
+    PLAIN_ETCDCTL.name: "#cf222e",
 }
-ABOVE = {Baseline.name: 0.0, MemberModule.name: 0.26, EtcdctlWithLearners.name: 0.0, Etcdctl.name: -0.26}
+ABOVE = {BASELINE.name: 0.0, MODULE.name: 0.26, CAREFUL_ETCDCTL.name: 0.0, PLAIN_ETCDCTL.name: -0.26}
 
 
 def draw(samples: Sequence[Sample], file: Path) -> None:
