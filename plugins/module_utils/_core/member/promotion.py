@@ -15,6 +15,7 @@ from ..refusals.quorum import endpoints_remedy, join_labels, snapshot_remedy, wo
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import Cluster, Member, hex_id
+from ..state.projection import without_nospace
 from ..state.quorum import (
     ALARMED,
     LAGGING,
@@ -215,7 +216,11 @@ def leader_reachable_for_promotion(cluster: Cluster, target: Member) -> Refusal 
 
 
 def promotion_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> Refusal | None:
-    """Refuses a promotion after which the healthy members would not be a quorum."""
+    """Refuses a promotion after which the healthy members would not be a quorum.
+
+    NOSPACE is ignored: a member with that alarm still votes, and a full learner cannot be defragmented until it votes.
+    """
+    cluster = without_nospace(cluster)
     before = quorum_of(cluster)
     verified = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids
     if _is_behind(cluster, target):

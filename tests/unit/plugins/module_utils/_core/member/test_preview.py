@@ -77,7 +77,7 @@ def test_new_voter_needs_no_promotion(observed, goal):
         (cluster(healthy("m1")), replace(JOIN, learner=False), "would_lose_quorum"),
         (cluster(*voters(3), learner("m4")), JOIN, "another_learner"),
         (downgrading(cluster(*voters(3))), JOIN, "downgrade_in_progress"),
-        (cluster(alarmed("m1"), unstarted_learner(9)), JOIN, "would_lose_quorum"),
+        (cluster(alarmed("m1", "CORRUPT"), unstarted_learner(9)), JOIN, "would_lose_quorum"),
         (cluster(*voters(3)), previewed("m9"), "member_not_found"),
         (cluster(*voters(3)), previewed("M2", [url(9)]), "member_not_found"),
         (cluster(*voters(3)), previewed("m9", ["http://m2:2379"]), "member_not_found"),

@@ -82,7 +82,7 @@ def test_start_of_the_learner_is_progress():
         (cluster(*voters(4), alarmed("m5", "CORRUPT"), learner("m9")), ADD, "remove_unhealthy_first"),
         (cluster(*voters(5, 1), unstarted_learner(9), version="3.5.16"), ADD, "remove_unhealthy_first"),
         (cluster(*voters(2), lagging("m3")), absent("m2", min_fault_tolerance=1), "below_min_fault_tolerance"),
-        (cluster(alarmed("m1"), unstarted_learner(9)), promoted("m9", [url(9)]), "would_lose_quorum"),
+        (cluster(alarmed("m1", "CORRUPT"), unstarted_learner(9)), promoted("m9", [url(9)]), "would_lose_quorum"),
     ],
 )
 def test_no_wait_if_a_later_check_refuses_anyway(observed, goal, code):
