@@ -11,7 +11,7 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise
 from ..refusals.peer_urls import first_start_remedy, replaced_remedy, with_source_address_check
-from ..refusals.quorum import endpoints_remedy, join_labels, snapshot_remedy, would_lose_quorum
+from ..refusals.quorum import alarm_remedy, endpoints_remedy, join_labels, snapshot_remedy, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import Cluster, Member, hex_id
@@ -132,6 +132,7 @@ def learner_live(cluster: Cluster, target: Member, accept: t.Container[str]) -> 
         f"cannot promote {target.label}: it {description}",
         replaced_remedy(cluster, target)
         or endpoints_remedy(cluster, [target])
+        or alarm_remedy(cluster, [target])
         or _silent_learner_remedy(cluster, target),
         before=quorum_of(cluster),
     )
