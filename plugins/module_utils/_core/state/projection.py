@@ -105,9 +105,14 @@ def without_nospace(cluster: Cluster) -> Cluster:
 
     A member with this alarm counts as unhealthy, but it can still lead and be defragmented.
     """
-    alarms = tuple(alarm for alarm in alarms_of(cluster) if alarm.kind != NOSPACE)
+    return without_alarms(cluster, NOSPACE)
+
+
+def without_alarms(cluster: Cluster, kind: str) -> Cluster:
+    """Returns the cluster as it would be once its alarms of one kind are disarmed."""
+    alarms = tuple(alarm for alarm in alarms_of(cluster) if alarm.kind != kind)
     statuses = []
     for status in cluster.statuses:
-        errors = tuple(error for error in status.errors if NOSPACE not in error)
+        errors = tuple(error for error in status.errors if kind not in error)
         statuses.append(replace(status, errors=errors))
     return replace(cluster, alarms=alarms, statuses=tuple(statuses))
