@@ -11,11 +11,8 @@ from . import terms
 from .advice import Advice, advise
 from .refusal import CORRUPTION_PASSED
 
-FREE_SPACE = Advice("etcd_alarm with state: absent, compact: true", terms.playbook("maintain"))
-_DISARM_CORRUPT = Advice(
-    advise("etcd_alarm with state: absent, {}", terms.accept(CORRUPTION_PASSED)),
-    terms.playbook("maintain", accept=CORRUPTION_PASSED),
-)
+FREE_SPACE = terms.disarming(compact=True)
+_DISARM_CORRUPT = terms.disarming(accept=CORRUPTION_PASSED)
 
 
 def disarm_step(kind: str) -> Advice:

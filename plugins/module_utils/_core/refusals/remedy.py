@@ -16,6 +16,10 @@ FIRST_START = "first_start"
 PROMOTE = "promote"
 ADD = "add"
 REMOVE = "remove"
+REBUILD = "rebuild"
+DISARM = "disarm"
+DEFRAGMENT = "defragment"
+CANCEL_DOWNGRADE = "cancel_downgrade"
 BRING_BACK = "bring_back"
 ADD_HOST = "add_host"
 DROP_HOST = "drop_host"
@@ -109,6 +113,17 @@ def drop_remedies(remedies: t.Sequence[Remedy], is_dropped: t.Callable[[Remedy],
             kept.append(remedy._replace(is_alternative=not begins_sentence))
             begins_sentence = False
     return tuple(kept)
+
+
+def sentences_of(remedies: t.Sequence[Remedy]) -> list[Remedies]:
+    """Groups the remedies into sentences: each has a first choice, followed by its alternatives."""
+    sentences: list[Remedies] = []
+    for remedy in remedies:
+        if remedy.is_alternative and sentences:
+            sentences[-1] += (remedy,)
+        else:
+            sentences.append((remedy,))
+    return sentences
 
 
 def remedy_data(remedy: Remedy) -> dict[str, t.Any]:

@@ -13,7 +13,7 @@ from .advice import FOREIGN, PLAYBOOK, Advice, Text, advise, either, in_order, w
 from .remedy import Command
 
 if t.TYPE_CHECKING:
-    from ..state.model import Member
+    from ..state.model import Cluster, Member
 
 _PREFIX = "etcd_cluster_"
 # The placeholders for a member that the operator selects.
@@ -51,12 +51,13 @@ def setting(name: str, value: str) -> Advice:
     """Returns an option with its value for use in advice: `name: value` in a task, or `-e ...` for a playbook."""
     variables = {VARIABLES.get(name, name): value}
     texts = [f"-e {wording(option(name), context)}={shlex.quote(value)}" for context in (PLAYBOOK, FOREIGN)]
-    return Advice(f"{name}: {value}", *(_command(text, remedy.RERUN, variables) for text in texts))
+    in_task = Command(f"{name}: {value}", remedy.RERUN, variables=((name, value),))
+    return Advice(in_task, *(_command(text, remedy.RERUN, variables) for text in texts))
 
 
 def accept(code: str) -> Advice:
     """Returns the setting with which the user overrides the refusal that has this code."""
-    return Advice(f"accept: [{code}]", setting("accept", code))
+    return Advice(Command(f"accept: [{code}]", remedy.RERUN, variables=(("accept", code),)), setting("accept", code))
 
 
 def playbook(name: str, **variables: str) -> Advice:
@@ -85,14 +86,20 @@ def unless_managed_elsewhere(command: Text) -> Advice:
     return Advice(command, foreign="with the tool that manages the cluster")
 
 
-def removal(member: Member) -> Advice:
+def task(text: str, action: str, *targets: str, **options: str) -> Command:
+    """Returns a module's task with further options, of which `accept` is one code."""
+    values = (f"{name}: [{value}]" if name == "accept" else f"{name}: {value}" for name, value in options.items())
+    return Command(", ".join((text, *values)), action, targets, tuple(options.items()))
+
+
+def removal(member: Member, **options: str) -> Advice:
     """Returns the task or the playbook command that removes the member."""
     member_id = f"0x{member.member_id:x}"
     # An unstarted member has no name.
     target = member.name or member_id
     return Advice(
-        Command(f'etcd_member with state: absent, member_id: "{member_id}"', remedy.REMOVE, (member_id,)),
-        playbook("remove", member=target),
+        task(f'etcd_member with state: absent, member_id: "{member_id}"', remedy.REMOVE, member_id, **options),
+        playbook("remove", member=target, **options),
     )
 
 
@@ -110,6 +117,15 @@ def promotion(member: Member) -> Advice:
     )
 
 
+def join_completion(cluster: Cluster, joiner: Member) -> Advice:
+    """Returns the sentence that makes a learner, or a member that has never started, a running voting member."""
+    if joiner.is_voter:
+        return FIRST_START + "."
+    if cluster.is_running(joiner.member_id):
+        return advise("Promote it ({}).", promotion(joiner))
+    return advise("{} and promote it ({}).", Advice(Command("Start", remedy.START), "Start"), promotion(joiner))
+
+
 def manual_promotion(member_id: str) -> Command:
     """Returns the etcdctl command that promotes a learner. `member_id` is hexadecimal, without `0x`."""
     return Command(f"etcdctl member promote {member_id}", remedy.PROMOTE, (f"0x{member_id}",))
@@ -118,8 +134,15 @@ def manual_promotion(member_id: str) -> Command:
 def rebuild(name: str) -> Advice:
     """Returns the tasks or the playbook command that remove a member and add it again without its data."""
     return Advice(
-        "etcd_member with state: absent, then a join with an empty data directory", playbook("replace", member=name)
+        task("etcd_member with state: absent, then a join with an empty data directory", remedy.REBUILD, name),
+        playbook("replace", member=name),
     )
+
+
+def disarming(*, compact: bool = False, **options: str) -> Advice:
+    """Returns the task or the playbook command that disarms the alarms. The playbook compacts by default."""
+    task_options = {"compact": "true", **options} if compact else options
+    return Advice(task("etcd_alarm with state: absent", remedy.DISARM, **task_options), playbook("maintain", **options))
 
 
 def _version_change(name: str, version: str) -> Advice:
@@ -139,9 +162,9 @@ def downgrade(version: str = "VERSION") -> Advice:
     return _version_change("downgrade", version)
 
 
-START = Advice("systemctl start", playbook("deploy"), playbook("restart"))
+START = Advice(Command("systemctl start", remedy.START), playbook("deploy"), playbook("restart"))
 FIRST_START = Advice(
-    "Start etcd on its host with the environment that state: present returns",
+    Command("Start etcd on its host with the environment that state: present returns", remedy.FIRST_START),
     advise("Start it ({}, with its host in the group)", playbook("deploy")),
     "Start etcd on its host",
 )
@@ -160,9 +183,12 @@ ADD_MEMBER = unless_managed_elsewhere(
 )
 REPLACE_CAS = unless_managed_elsewhere(playbook("rotate_certificates", rotate_ca="true", accept="ca_lost"))
 IF_CAS_ARE_LOST = advise("If the CA keys are lost, replace the CAs with {}.", REPLACE_CAS)
-DISARM = Advice("etcd_alarm with state: absent", playbook("maintain"))
+DISARM = disarming()
+DEFRAGMENT = Advice(task("etcd_defrag", remedy.DEFRAGMENT), playbook("maintain"))
 CANCEL_DOWNGRADE = Advice(
-    "etcd_downgrade with state: cancelled", playbook("downgrade", downgrade_cancel="true"), "etcdctl downgrade cancel"
+    task("etcd_downgrade with state: cancelled", remedy.CANCEL_DOWNGRADE),
+    playbook("downgrade", downgrade_cancel="true"),
+    "etcdctl downgrade cancel",
 )
 COMPLETE_DOWNGRADE = downgrade()
 RECOVER = playbook("recover")
