@@ -58,13 +58,7 @@ def no_unstarted_voter(cluster: Cluster, step: Step) -> Refusal | None:
 
 def _join_remedy(cluster: Cluster, step: Step, joiner: Member) -> Text:
     """Returns the next step for a change that another member's join blocks."""
-    if joiner.is_voter:
-        completion = terms.FIRST_START + "."
-    elif cluster.is_running(joiner.member_id):
-        completion = advise("Promote it ({}).", terms.promotion(joiner))
-    else:
-        completion = advise("Start and promote it ({}).", terms.promotion(joiner))
-    next_step = terms.or_removal(completion, joiner)
+    next_step = terms.or_removal(terms.join_completion(cluster, joiner), joiner)
     if step.action not in (ADD_LEARNER, ADD_VOTER):
         return next_step
     # Without serial, the tasks that complete that join wait for this one.
