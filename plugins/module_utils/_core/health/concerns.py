@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..member.advised_changes import possible_step
+from .advised_tasks import possible_step
 from ..refusals import alarms, terms
 from ..refusals.advice import Advice, Text, advise
 from ..refusals.duplicates import check_endpoints_distinct

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..member.advised_changes import possible_step
+from .advised_tasks import possible_step
 from ..member.identity import Identity
 from ..member.plan import Plan, Verdict
 from ..member.rolling.leadership import not_ready_reason

@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._core.health import disks
-from ..._core.member.advised_changes import with_possible_advice
+from ..._core.health.advised_tasks import with_possible_advice
 from ..._core.member.decision import peer_urls_to_explain, plan, target_of
 from ..._core.member.plan import ABSENT, STOPPABLE, Goal
 from ..._core.member.preview import with_check_mode_advice

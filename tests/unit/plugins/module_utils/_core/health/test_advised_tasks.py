@@ -11,7 +11,7 @@ from itertools import combinations_with_replacement
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import check_all_ready
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.advised_changes import with_possible_advice
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.advised_tasks import with_possible_advice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.rolling.gate import may_stop
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms

@@ -16,9 +16,9 @@ from ..refusals.advice import MODULE, Advice, Text, advise, in_order, remedies_o
 from ..refusals.refusal import Refusal
 from ..refusals.remedy import Remedy, drop_remedies
 from ..state.model import Cluster
-from .decision import plan
-from .identity import Identity
-from .plan import ABSENT, PRESENT, PROMOTED, Goal
+from ..member.decision import plan
+from ..member.identity import Identity
+from ..member.plan import ABSENT, PRESENT, PROMOTED, Goal
 
 _STATES = {actions.ADD: PRESENT, actions.PROMOTE: PROMOTED, actions.REMOVE: ABSENT}
 _NEW_MEMBER = Identity("a member", ("https://new-member.invalid:2380",))
