@@ -187,8 +187,8 @@ refusal:
     code: member_unhealthy
     message: "cannot defragment while a member is unhealthy: ..."
     arithmetic: {before: null, after: null}
-    next_step: 'Bring it back (systemctl start), or remove it (etcd_member with state: absent, member_id:
-      "0x8e9e05c52164694d"), then run this again.'
+    next_step: 'Bring n3 back (systemctl start), or remove it (etcd_member with state: absent, member_id:
+      "0x8e9e05c52164694d"). Then run this again.'
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict

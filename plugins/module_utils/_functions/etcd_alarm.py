@@ -10,12 +10,14 @@ import typing as t
 from .._core.health.alarms import DisarmOptions, Hash, alarms_text, plan_disarming
 from .._core.member.plan import Verdict
 from .._core.records.cluster import Disarmed
+from .._core.refusals.remedy import DISARM
 from .._core.state.model import CORRUPT, Cluster
 from .._core.state.quorum import has_alarm
 from .._core.state.steps import Step
 from .._operations.admin.maintenance import Outcome, maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.keyspace import compare_keyspaces
+from .advice import possible_advice
 from .connection import connection_of
 from .etcd_alarm_info import Alarms, alarm_data, observe_with_quotas
 from .maintenance import (
@@ -54,7 +56,7 @@ def disarm_alarms(
     # The module has only one state.
     del state
     options = DisarmOptions(compact, frozenset(accept))
-    with EndpointPool(connection_of(connection)) as pool:
+    with possible_advice(accept, DISARM), EndpointPool(connection_of(connection)) as pool:
         planner = with_space_check(
             lambda cluster, done: _plan_with_hashes(pool, cluster, options, done), disks, accept, data_dir
         )

@@ -101,6 +101,12 @@ def describe_cluster(
         requested["hash"] = _hash_data(comparison, revision_findings)
     problems += find_concerns(cluster, expiring)
 
+    if problems and context == MODULE:
+        # Imported lazily: a healthy cluster needs no planner.
+        from .._core.health.advised_tasks import with_possible_steps  # pylint: disable=import-outside-toplevel
+
+        problems = with_possible_steps(cluster, problems)
+
     if desired is not None:
         requested["plan"], requested["refusal"] = _plan_membership(cluster, desired)
     return _cluster_info(cluster, problems, requested, context)
@@ -194,8 +200,9 @@ def _plan_membership(
 ) -> tuple[list[MoveData], Result | None]:
     """Returns the allowed moves toward the desired (name, peer URLs) members, and the first refusal, if any."""
     from .._core.deploy.convergence import DesiredMember, plan_moves  # pylint: disable=import-outside-toplevel
+    from .._core.health.advised_tasks import with_possible_advice  # pylint: disable=import-outside-toplevel
 
     planned_moves = plan_moves(cluster, tuple(DesiredMember(name, urls) for name, urls in desired))
     first_refusal = next((move.refusal for move in planned_moves if move.refusal is not None), None)
     allowed = [move_data(move) for move in planned_moves if move.refusal is None]
-    return allowed, refusal_data(first_refusal) if first_refusal else None
+    return allowed, refusal_data(with_possible_advice(cluster, first_refusal)) if first_refusal else None

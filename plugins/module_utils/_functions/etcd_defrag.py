@@ -12,6 +12,7 @@ from .._core.output.report import sorted_members
 from .._core.state.model import Cluster, hex_id
 from .._operations.admin.maintenance import maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
+from .advice import possible_advice
 from .connection import connection_of
 from .maintenance import (
     DiskOption,
@@ -58,7 +59,8 @@ def defragment(
     planner = with_space_check(
         lambda cluster, done: plan_defragmentation(cluster, members, limits, frozenset(accept), done), disks, accept
     )
-    with EndpointPool(connection_of(connection)) as pool, under_lease(lease, check_mode, planner) as leased_planner:
+    pool = EndpointPool(connection_of(connection))
+    with possible_advice(accept), pool, under_lease(lease, check_mode, planner) as leased_planner:
         outcome = maintain(pool, leased_planner, wait_timeout, check_mode)
     return {
         **maintenance_data(outcome, check_mode),

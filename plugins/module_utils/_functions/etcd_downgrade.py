@@ -15,6 +15,7 @@ from .._operations.admin import downgrade
 from .._operations.admin.downgrade import Outcome
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
+from .advice import possible_advice
 from .connection import connection_of
 from .waits import waits_data
 
@@ -48,7 +49,7 @@ def ensure_downgrade(
     minor = rules.parse_target(release)
     if minor is None and state != "cancelled":
         raise Refused(rules.invalid_target(release))
-    with EndpointPool(connection_of(connection)) as pool:
+    with possible_advice(), EndpointPool(connection_of(connection)) as pool:
         # Only a cancellation can lack a target version, and it ignores the placeholder.
         outcome = _OPERATIONS[state](pool, minor or (0, 0), wait_timeout, check_mode)
     return _downgrade_result(outcome, only_validates=state == "validated")

@@ -18,7 +18,7 @@ from tests.integration.modules.restoring import save
 from tests.support.next_steps import options_in, step_of
 
 from .driver import ensure, join, listed, run_main, voters, wait_listening, writable
-from .test_maintenance import defrag, disarm, leader, raise_corrupt, run, small_quota
+from .test_maintenance import QUOTA, defrag, disarm, leader, raise_alarm, raise_corrupt, run, small_quota
 from .test_member_promote import write
 
 follows = pytest.mark.follows
@@ -162,6 +162,44 @@ def test_key_history_is_discarded(cluster):
     assert_healthy(cluster)
 
 
+@follows("space_not_freed")
+@pytest.mark.etcd(size=1, learners=1, flags={"quota_backend_bytes": QUOTA})
+def test_full_learner_is_promoted_and_defragmented(cluster):
+    (learner,) = cluster.learners
+    fill(cluster.leader.gateway, overwrite=True)
+    # Which members raise the alarm depends on the timing of their commits.
+    cluster.etcdctl("alarm", "disarm")
+    raise_alarm(cluster, cluster.leader, "NOSPACE")
+    first_choice = options_in(step(disarm(cluster, compact=True), "space_not_freed"))
+    assert ensure(cluster, learner, **first_choice).done == ["promote"]
+    assert disarm(cluster, compact=True).changed
+    assert_healthy(cluster)
+
+
+@follows("space_not_freed")
+@pytest.mark.expensive
+@pytest.mark.etcd(size=1, learners=1, flags={"quota_backend_bytes": QUOTA})
+def test_learner_that_has_raised_nospace_is_removed(cluster):
+    voter, (learner,) = cluster.leader, cluster.learners
+    fill(voter.gateway, overwrite=True)
+    raise_alarm(cluster, learner, "NOSPACE")
+    first_choice = options_in(step(disarm(cluster, compact=True), "space_not_freed"))
+    assert ensure(cluster, **first_choice).done == ["remove"]
+    assert disarm(cluster, compact=True).changed
+    assert_healthy(cluster, voter)
+
+
+@follows("corruption_passed")
+@pytest.mark.expensive
+@small_quota
+def test_full_cluster_with_a_corrupt_alarm_is_disarmed(cluster):
+    fill(cluster.leader.gateway, overwrite=True)
+    raise_corrupt(cluster, cluster.followers[0])
+    consent = options_in(step(disarm(cluster, compact=True), "corruption_passed"))
+    assert disarm(cluster, compact=True, **consent).done[:2] == ["disarm_corrupt", "compact"]
+    assert_healthy(cluster)
+
+
 @follows("would_stop_writes")
 @pytest.mark.etcd(size=1)
 def test_interruption_is_accepted(cluster):
@@ -173,14 +211,15 @@ def test_interruption_is_accepted(cluster):
 @follows("corruption_undecided", "member_corrupt", "corruption_passed")
 @pytest.mark.expensive
 @pytest.mark.etcd(size=3)
-def test_corrupt_member_is_rebuilt(cluster):
+@pytest.mark.parametrize("is_alarm_on_another", [False, True])
+def test_corrupt_member_is_rebuilt(cluster, is_alarm_on_another):
     cluster.put("key", "as it was written")
     wrong = cluster.followers[0]
     assert wrong.gateway.range("key")[1]
     wrong.stop()
     database = wrong.data_dir / "member" / "snap" / "db"
     database.write_bytes(database.read_bytes().replace(b"as it was written", b"as it was altered"))
-    raise_corrupt(cluster, wrong)
+    raise_corrupt(cluster, cluster.leader if is_alarm_on_another else wrong)
     assert "back" in step(disarm(cluster), "corruption_undecided")
     wrong.restart(wait=False)
     assert run("etcd_gate", cluster, state="started", name=wrong.name).refusal in (None, "cluster_unsettled")

@@ -73,8 +73,12 @@ def refuses_writes(cluster: Cluster) -> bool:
 
 
 def raise_corrupt(cluster: Cluster, member: Member) -> None:
+    raise_alarm(cluster, member, "CORRUPT")
+
+
+def raise_alarm(cluster: Cluster, member: Member, kind: str) -> None:
     ids = {one["name"]: one["ID"] for one in cluster.member_list()}
-    call = {"action": "ACTIVATE", "memberID": ids[member.name], "alarm": "CORRUPT"}
+    call = {"action": "ACTIVATE", "memberID": ids[member.name], "alarm": kind}
     cluster.live[0].gateway.call("/maintenance/alarm", call)
 
 

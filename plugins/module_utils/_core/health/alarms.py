@@ -12,14 +12,16 @@ from __future__ import annotations
 import typing as t
 
 from ..member.plan import Plan, Verdict
+from ..member.rolling.gate import catch_up_remedy
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, advise, in_order, join_advice
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
 from ..state.model import CORRUPT, NOSPACE, Alarm, Cluster, Member, Status
-from ..state.quorum import alarms_of, has_alarm, quorum_of
-from ..state.steps import COMPACT, DISARM_CORRUPT, DISARM_NOSPACE, Step
+from ..state.projection import project, without_alarms, without_nospace
+from ..state.quorum import alarms_of, has_alarm, is_healthy, quorum_of
+from ..state.steps import COMPACT, DISARM_CORRUPT, DISARM_NOSPACE, REMOVE, Step
 from .compaction import HELD_BACK, HELD_BACK_CAUSE, HELD_BACK_STEP
 from .concerns import QUOTA_LIMIT_PERCENT
 from .consistency import GUIDE, sides_text, wrong_members
@@ -60,23 +62,25 @@ def plan_disarming(
     refusal = check_changeable(cluster)
     if refusal:
         return refusal
-    alarms = alarms_of(cluster)
     needs_space = has_alarm(cluster, NOSPACE) or (
         options.compact and any(exceeds_limit(cluster, member) for member in cluster.members)
     )
-    if not (alarms or needs_space):
+    if not (alarms_of(cluster) or needs_space):
         return Plan()
     corruption_outcome = run_checks((lambda: _check_corruption(cluster, hashes),), options.accept)
     if isinstance(corruption_outcome, Refusal):
         return corruption_outcome
-    space_plan = _plan_free_space(cluster, options, done) if needs_space else Plan()
+    # CORRUPT comes first, because it blocks the compaction and the deletions that free space.
+    first, last = _disarm_steps(cluster, CORRUPT), _disarm_steps(cluster, NOSPACE)
+    space_plan = _plan_free_space(without_alarms(cluster, CORRUPT), options, done) if needs_space else Plan()
     if isinstance(space_plan, Refusal):
-        return space_plan
-    disarming = tuple(_disarm_step(cluster, alarm) for alarm in alarms)
-    still_active = [step for step in disarming if step in done]
+        if not first:
+            return space_plan
+        space_plan, last = Plan(warnings=(f"After CORRUPT is disarmed, this remains: {space_plan.message}.",)), ()
+    still_active = [step for step in (*first, *last) if step in done]
     if still_active:
         return _alarm_still_active(cluster, still_active[0])
-    return Plan((*space_plan.steps, *disarming), warnings=(*corruption_outcome, *space_plan.warnings))
+    return Plan((*first, *space_plan.steps, *last), warnings=(*corruption_outcome, *space_plan.warnings))
 
 
 # CORRUPT
@@ -108,17 +112,34 @@ def _check_corruption(cluster: Cluster, hashes: t.Sequence[Hash]) -> Refusal | N
         codes.MEMBER_CORRUPT,
         f"cannot disarm CORRUPT: the keyspace of {names} differs from the majority; {count} of {len(hashes)} voters "
         f"have the hash {common_hash}",
-        advise(
-            "Remove {} ({}), then run this again with {}. After that, {} can join again with an empty data "
-            "directory ({}).",
-            names,
-            join_advice("; ", map(terms.removal, wrong)),
-            terms.accept(codes.CORRUPTION_PASSED),
-            names,
-            Advice("etcd_member with state: present", terms.rebuild(wrong[0].name)),
-        ),
+        _corrupt_members_remedy(cluster, wrong),
         before=quorum_of(cluster),
     )
+
+
+def _corrupt_members_remedy(cluster: Cluster, wrong: t.Sequence[Member]) -> Advice:
+    """Returns the next step that replaces the members with wrong data, once the others have caught up."""
+    wait = catch_up_remedy(cluster, [voter for voter in cluster.voters if voter not in wrong])
+    if wait:
+        return in_order(wait, "Then run this again.")
+    names = " and ".join(member.label for member in wrong)
+    return advise(
+        "Remove {} ({}), then run this again with {}. After that, {} can join again with an empty data directory ({}).",
+        names,
+        join_advice("; ", (_removal_of_corrupt(cluster, member) for member in wrong)),
+        terms.accept(codes.CORRUPTION_PASSED),
+        names,
+        Advice("etcd_member with state: present", terms.rebuild(wrong[0].name)),
+    )
+
+
+def _removal_of_corrupt(cluster: Cluster, member: Member) -> Advice:
+    """Returns the removal of a member with wrong data, with an override if only the alarms would refuse it."""
+    # A leader with wrong data raises the alarm for the others. They count as unhealthy, but they still vote.
+    remaining = project(cluster, Step(REMOVE, member.member_id))
+    if not quorum_of(remaining).holds and quorum_of(without_alarms(without_nospace(remaining), CORRUPT)).holds:
+        return terms.removal(member, accept=codes.WOULD_LOSE_QUORUM)
+    return terms.removal(member)
 
 
 def _why_not_comparable(cluster: Cluster, hashes: t.Sequence[Hash]) -> str:
@@ -223,9 +244,11 @@ def _check_quota_known(cluster: Cluster) -> Refusal | None:
     )
 
 
-def _learner_remedy(learner: Member) -> Advice:
-    template = "{} is a learner, which etcd does not defragment. Promote it ({})."
-    return terms.or_removal(advise(template, learner.label, terms.promotion(learner)), learner)
+def _learner_remedy(cluster: Cluster, learner: Member) -> Advice:
+    """Returns the next step for a full learner. One that has raised the alarm cannot be promoted."""
+    promotion = terms.join_completion(cluster, learner) if is_healthy(cluster, learner) else ""
+    cause = f"{learner.label} is a learner, which etcd does not defragment."
+    return in_order(cause, terms.or_removal(promotion, learner))
 
 
 def _space_remedy(options: DisarmOptions) -> Advice:
@@ -258,7 +281,7 @@ def _check_space_freed(
     if not learners and not full:
         return None
     usage = "; ".join(describe_usage(cluster, member) for member in learners or full)
-    next_step = _learner_remedy(learners[0]) if learners else _space_remedy(options)
+    next_step = _learner_remedy(cluster, learners[0]) if learners else _space_remedy(options)
     if HELD_BACK in done and not learners:
         usage += f". {HELD_BACK_CAUSE}"
         next_step = advise(HELD_BACK_STEP)
@@ -278,6 +301,10 @@ def _would_fit(cluster: Cluster, member: Member) -> bool:
 
 
 # Disarming
+
+
+def _disarm_steps(cluster: Cluster, kind: str) -> tuple[Step, ...]:
+    return tuple(_disarm_step(cluster, alarm) for alarm in alarms_of(cluster) if alarm.kind == kind)
 
 
 def _disarm_step(cluster: Cluster, alarm: Alarm) -> Step:

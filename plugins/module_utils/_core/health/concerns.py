@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import typing as t
 
-from .advised_tasks import possible_step
 from ..refusals import alarms, terms
 from ..refusals.advice import Advice, Text, advise
 from ..refusals.duplicates import check_endpoints_distinct
@@ -51,7 +50,7 @@ def find_concerns(cluster: Cluster, expiring: t.Iterable[ExpiringCertificate] = 
     """Returns the cluster's health problems, the most severe first, followed by expiring certificates."""
     findings: list[Finding] = []
     for find in _FINDERS:
-        findings += (finding._replace(next_step=possible_step(cluster, finding.next_step)) for finding in find(cluster))
+        findings += find(cluster)
     renew = Advice(_RENEW, foreign="Renew it with the tool that manages the cluster.")
     findings += (Finding("certificate_expires", line, renew) for line in expiry_lines(expiring))
     return tuple(findings)
@@ -280,6 +279,15 @@ def _version_findings(cluster: Cluster) -> t.Iterator[Finding]:
         )
 
 
+def _defragmentation_remedy(cluster: Cluster, status: Status) -> Advice:
+    """Returns the next step for a fragmented database."""
+    member = cluster.member(status.member_id)
+    if member and member.is_learner:
+        promotion = terms.join_completion(cluster, member)
+        return advise("etcd defragments no learner. {} Then defragment it ({}).", promotion, terms.DEFRAGMENT)
+    return advise("Defragment it ({}).", terms.DEFRAGMENT)
+
+
 def _database_findings(cluster: Cluster) -> t.Iterator[Finding]:
     """Yields findings for members whose database is near its quota, is fragmented, or lags behind the leader."""
     for status in cluster.statuses:
@@ -298,7 +306,7 @@ def _database_findings(cluster: Cluster) -> t.Iterator[Finding]:
             yield Finding(
                 "fragmented",
                 f"{name}'s database is {status.db_size} bytes, of which {status.db_size_in_use} are in use.",
-                advise("Defragment it ({}).", Advice("etcd_defrag", terms.playbook("maintain"))),
+                _defragmentation_remedy(cluster, status),
                 name,
             )
         if _LAG_WARNING < lag <= LAG_LIMIT:

@@ -40,11 +40,11 @@ def revision_unread(name: str, error: str) -> Finding:
 def hash_failed(name: str, error: str) -> Finding:
     """Returns the finding for a member that failed while it hashed its database."""
     # A timeout or a lack of memory looks the same as a crash on a damaged page.
-    rebuild = advise(" Only a panic in bbolt or mvcc shows damage. In that case, rebuild it ({}).", terms.rebuild(name))
+    rebuild = advise("Only a panic in bbolt or mvcc shows damage. In that case, rebuild it ({}).", terms.rebuild(name))
     return Finding(
         "hash_failed",
         f"{name} failed while it hashed its database, so no further member was asked: {error}.",
-        "Find the cause in its log." + Advice(rebuild, ""),
+        in_order("Find the cause in its log.", Advice(rebuild, "")),
         name,
     )
 

@@ -11,14 +11,14 @@ from __future__ import annotations
 
 import typing as t
 
-from .advised_tasks import possible_step
 from ..member.identity import Identity
 from ..member.plan import Plan, Verdict
+from ..member.rolling.gate import readiness_remedy
 from ..member.rolling.leadership import not_ready_reason
 from ..member.suggestions import advertised_hosts, name_has_one_meaning, suggestion
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise, in_order
+from ..refusals.advice import advise, either, in_order
 from ..refusals.preconditions import check_changeable
 from ..refusals.quorum import endpoints_remedy, links_remedy, snapshot_remedy
 from ..refusals.refusal import Refusal, run_checks
@@ -128,9 +128,7 @@ def check_all_ready(cluster: Cluster) -> Refusal | None:
         snapshot_remedy(cluster, cluster.members) or endpoints_remedy(cluster, cluster.members) or links_remedy(cluster)
     )
     if not remedy:
-        first_unhealthy = next(iter(unhealthy))
-        bring_back = terms.or_removal(advise("Bring it back ({}).", terms.START), first_unhealthy)
-        remedy = in_order(possible_step(cluster, bring_back), "Then run this again.")
+        remedy = in_order(readiness_remedy(cluster, list(unhealthy)), "Then run this again.")
     return Refusal(
         codes.MEMBER_UNHEALTHY,
         f"cannot defragment while a member is unhealthy: {details}; {quorum}, and each member is unavailable while it "
@@ -218,6 +216,9 @@ def _check_not_only_voter(cluster: Cluster, due: t.Sequence[Member]) -> Refusal 
         codes.WOULD_STOP_WRITES,
         f"cannot defragment {due[0].label} without an interruption: it is the only voting member, so reads and writes "
         f"block while its {status.db_size_in_use} bytes are rewritten",
-        advise("Add members first, or accept the interruption ({}).", terms.accept(codes.WOULD_STOP_WRITES)),
+        either(
+            advise("Add members first ({}).", terms.ADD_MEMBER),
+            advise("Accept the interruption ({}).", terms.accept(codes.WOULD_STOP_WRITES)),
+        ),
         before=quorum_of(cluster),
     )

@@ -11,9 +11,10 @@ from dataclasses import dataclass
 from ..deploy.move import DOWNGRADE
 from ..deploy.storage_version import FIRST_DOWNGRADABLE, is_downgrading_to
 from ..member.pending_changes import no_unstarted_voter
+from ..member.rolling.gate import readiness_remedy
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Text, advise
+from ..refusals.advice import Text, advise, in_order
 from ..refusals.quorum import endpoints_remedy, snapshot_remedy
 from ..refusals.refusal import Check, Refusal
 from ..state import versions
@@ -100,8 +101,7 @@ class DowngradeChecks:
             codes.ANOTHER_LEARNER,
             f"cannot downgrade to {self.release}: {learner.label} is a learner, and etcd completes a downgrade only "
             "when every member, including learners, runs the older version",
-            advise("Promote it ({}) or remove it ({}) first.", terms.promotion(learner), terms.removal(learner))
-            + self._cancel_advice(),
+            in_order(terms.or_removal(terms.join_completion(self.cluster, learner), learner), self._cancel_advice()),
             before=quorum_of(self.cluster),
         )
 
@@ -121,22 +121,17 @@ class DowngradeChecks:
             codes.CLUSTER_UNSETTLED,
             f"cannot downgrade to {self.release}: {reasons}; {quorum.healthy} of {quorum.voters} voting members are "
             f"healthy, and etcd needs all {quorum.voters} to lower the storage version and complete the downgrade",
-            self._health_advice(unhealthy[0]),
+            self._health_advice(unhealthy),
             before=quorum,
         )
 
-    def _health_advice(self, unhealthy_member: Member) -> Text:
-        """Returns the next step for a downgrade that an unhealthy member blocks."""
+    def _health_advice(self, unhealthy: t.Sequence[Member]) -> Text:
+        """Returns the next step for a downgrade that unhealthy members block."""
         members = self.cluster.members
         specific_remedy = snapshot_remedy(self.cluster, members) or endpoints_remedy(self.cluster, members)
         if specific_remedy:
             return specific_remedy
-        advice = advise(
-            "Bring the member back ({}) or remove it ({}), then run this again.",
-            terms.START,
-            terms.removal(unhealthy_member),
-        )
-        return advice + self._cancel_advice()
+        return in_order(readiness_remedy(self.cluster, unhealthy), "Then run this again.", self._cancel_advice())
 
     def _check_versions_known(self) -> Refusal | None:
         unknown = [member for member in self.cluster.members if version_of(self.cluster, member) is None]
@@ -152,7 +147,7 @@ class DowngradeChecks:
         """Returns a sentence that offers to cancel the downgrade; empty if none is in progress."""
         if not has_downgrade_target(self.cluster):
             return ""
-        return advise(" The downgrade is in progress, so you can also {}.", CANCEL_ADVICE)
+        return advise("The downgrade is in progress, so you can also {}.", CANCEL_ADVICE)
 
     def _minor_of(self, member: Member) -> Minor:
         """Returns the minor version that a member runs, or the downgrade's target if that is unknown."""

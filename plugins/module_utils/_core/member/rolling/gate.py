@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import typing as t
 from dataclasses import replace
 
 from ...refusals import refusal as codes
@@ -15,13 +16,14 @@ from ...refusals.quorum import (
     check_vote_not_lost,
     describe_unhealthy,
     endpoints_remedy,
+    join_labels,
     links_remedy,
     snapshot_remedy,
     vote_remedy,
 )
 from ...refusals.refusal import Refusal
 from ...state.model import Cluster, Member, hex_id
-from ...state.quorum import has_lost_vote, members_without_vote, quorum_of, unhealthy_reason
+from ...state.quorum import has_lost_vote, is_catching_up, members_without_vote, quorum_of, unhealthy_reason
 from ..identity import Identity
 from ..suggestions import suggestion, unnamed_candidates
 
@@ -90,6 +92,7 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
         or endpoints_remedy(cluster, cluster.voters)
         or links_remedy(cluster)
         or alarm_remedy(cluster, peers)
+        or catch_up_remedy(cluster, [peer for peer in peers if peer.is_voter])
         or advise("Bring the other members back first ({}).", terms.START),
         before=before,
         after=after,
@@ -109,11 +112,13 @@ def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool =
                 return check_vote_not_lost(cluster, member)
             continue
         problem = unhealthy_reason(cluster, member)
-        if not problem and as_voters and member.is_learner:
-            problem = "is a learner"
         if problem:
             next_step = unhealthy_remedy(cluster, member)
-            return Refusal(codes.CLUSTER_UNSETTLED, f"{member.label} {problem}", next_step, before=quorum_of(cluster))
+        elif as_voters and member.is_learner:
+            problem, next_step = "is a learner", terms.join_completion(cluster, member)
+        else:
+            continue
+        return Refusal(codes.CLUSTER_UNSETTLED, f"{member.label} {problem}", next_step, before=quorum_of(cluster))
     return None
 
 
@@ -133,6 +138,23 @@ def unhealthy_remedy(cluster: Cluster, member: Member) -> Text:
     )
     # The playbooks inspect the host's data.
     return in_order(check, Advice(rejoin, ""))
+
+
+def readiness_remedy(cluster: Cluster, unready: t.Sequence[Member]) -> Text:
+    """Returns the next step for members that block an operation which needs every member."""
+    # An alarm comes last, because disarming it also needs every member.
+    for member in unready:
+        if not is_catching_up(cluster, member) and not alarm_remedy(cluster, [member]):
+            return terms.or_removal(advise("Bring {} back ({}).", member.label, terms.START), member)
+    return catch_up_remedy(cluster, unready) or alarm_remedy(cluster, unready)
+
+
+def catch_up_remedy(cluster: Cluster, members: t.Sequence[Member]) -> str:
+    """Returns the advice to wait if some of the members are catching up; otherwise empty."""
+    lagging = [member for member in members if is_catching_up(cluster, member)]
+    if not lagging:
+        return ""
+    return f"Wait until {join_labels(lagging)} has caught up."
 
 
 def no_such_member(cluster: Cluster, identity: Identity) -> Refusal:

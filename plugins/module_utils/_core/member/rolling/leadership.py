@@ -7,8 +7,15 @@ from __future__ import annotations
 
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import advise
-from ...refusals.quorum import check_vote_not_lost, endpoints_remedy, join_labels, links_remedy, snapshot_remedy
+from ...refusals.advice import advise, either
+from ...refusals.quorum import (
+    alarm_remedy,
+    check_vote_not_lost,
+    endpoints_remedy,
+    join_labels,
+    links_remedy,
+    snapshot_remedy,
+)
 from ...refusals.refusal import Refusal
 from ...state.model import Cluster, Member
 from ...state.projection import without_nospace
@@ -60,7 +67,10 @@ def _pick_successor(cluster: Cluster, leader: Member) -> Member | Refusal:
         codes.MEMBER_UNHEALTHY,
         f"cannot move leadership away from {leader.label}: none of the {len(peers)} other voters can lead: {reasons}; "
         f"{quorum}",
-        endpoints_remedy(cluster, peers) or links_remedy(cluster) or "Bring one of them back first.",
+        endpoints_remedy(cluster, peers)
+        or links_remedy(cluster)
+        or alarm_remedy(cluster, peers)
+        or "Bring one of them back first.",
         before=quorum,
     )
 
@@ -81,7 +91,7 @@ def _check_can_lead(cluster: Cluster, member: Member) -> Refusal | None:
         return Refusal(
             codes.NOT_A_VOTER,
             f"{attempt}: it is a learner, and only one of the {before.voters} voters can lead",
-            advise("Promote it first ({}), or choose a voting member.", terms.promotion(member)),
+            either(terms.join_completion(cluster, member), "Choose a voting member."),
             before=before,
         )
     reason = not_ready_reason(cluster, member)
@@ -93,6 +103,7 @@ def _check_can_lead(cluster: Cluster, member: Member) -> Refusal | None:
         endpoints_remedy(cluster, [member])
         or links_remedy(cluster)
         or snapshot_remedy(cluster, [member])
+        or alarm_remedy(cluster, [member])
         or f"Bring {member.label} back first, or choose a healthy voting member.",
         before=before,
         passing=is_catching_up(cluster, member),

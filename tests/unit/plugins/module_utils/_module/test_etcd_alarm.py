@@ -11,6 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import key_usage
 
 from tests.support.accepted_codes import all_codes_but
+from tests.support.next_steps import step_of
 from tests.unit.plugins.module_utils._module.host_leases import give_lease
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
 
@@ -141,3 +142,15 @@ def test_check_mode_writes_nothing():
     run = disarm(cluster, check_mode=True, compact=True)
     assert (run.changed, run.planned, run.done) == (True, ["compact", "defragment", "disarm_nospace"], [])
     assert (cluster.state(), cluster.request_urls) == (before, [])
+
+
+def test_advice_omits_a_removal_that_a_learner_blocks():
+    assert "member_id" in step_of(disarm(full(stopped={3})).json)
+    blocked = disarm(cluster_of(3, 1, alarms={NOSPACE}, stopped={3}))
+    assert (blocked.refusal, "member_id" in step_of(blocked.json)) == ("member_unhealthy", False)
+
+
+def test_run_is_refused_after_corrupt_if_nospace_must_stay():
+    cluster = full(alarms={NOSPACE, CORRUPT}, size_in_use=100 * MIB)
+    run = disarm(cluster, accept=["corruption_passed"])
+    assert (run.refusal, run["changed"], cluster.alarms) == ("space_not_freed", True, {NOSPACE})

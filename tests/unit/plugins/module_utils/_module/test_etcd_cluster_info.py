@@ -5,7 +5,7 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import PeerCounters
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, PeerCounters
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.etcd_cluster_info import describe_cluster
 
 from tests.unit.plugins.module_utils._module.scripted_tasks import call_on, cluster_of, run_task
@@ -45,3 +45,10 @@ def test_new_link_is_judged_after_its_first_probe(round_trip):
 
     assert cluster.clock.now >= probed_at
     assert ("peer_url_unreachable" in [finding["code"] for finding in run["findings"]]) is (round_trip == 0)
+
+
+@pytest.mark.parametrize(("stopped", "is_advised"), [(set(), True), ({3}, False)])
+def test_finding_advises_etcd_alarm_only_if_that_can_run(stopped, is_advised):
+    run = run_task("etcd_cluster_info", cluster_of(3, alarms={Alarm(1, "NOSPACE")}, stopped=stopped))
+    (step,) = (finding["next_step"] for finding in run["findings"] if finding["code"] == "alarm")
+    assert ("etcd_alarm" in step) is is_advised

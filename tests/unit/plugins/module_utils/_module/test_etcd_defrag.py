@@ -9,6 +9,7 @@ from unittest import mock
 import pytest
 
 from tests.support.accepted_codes import all_codes_but
+from tests.support.next_steps import step_of
 from tests.unit.plugins.module_utils._module.host_leases import give_lease
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedEndpoint
@@ -144,3 +145,9 @@ def test_check_mode_writes_nothing_and_needs_no_lease(tmp_path):
     run = etcd_defrag(cluster, check_mode=True, lease={"name": "orders", "run_id": "mine", "directory": str(tmp_path)})
     assert (run.changed, run.done) == (True, [])
     assert (defragmented(cluster), cluster.leader, cluster.request_urls) == ([], 1, [])
+
+
+@pytest.mark.parametrize(("learners", "is_advised"), [(0, True), (1, False)])
+def test_advice_omits_a_removal_that_a_learner_blocks(learners, is_advised):
+    run = etcd_defrag(cluster_of(3, learners, stopped={3}))
+    assert (run.refusal, "member_id" in step_of(run.json)) == ("member_unhealthy", is_advised)

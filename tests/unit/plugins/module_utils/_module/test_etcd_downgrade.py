@@ -6,7 +6,9 @@
 from functools import partial
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm
 
+from tests.support.next_steps import options_in, step_of
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
 
 etcd_downgrade = partial(run_task, "etcd_downgrade")
@@ -96,3 +98,10 @@ def test_check_mode_changes_nothing(state, build):
     run = etcd_downgrade(cluster, check_mode=True, state=state, release="3.6")
     assert (run.changed, run.done) == (True, [])
     assert (cluster.state(), cluster.count("lock")) == (before, 0)
+
+
+def test_advice_omits_a_promotion_that_would_lose_quorum():
+    cluster = cluster_of(1, 1, version="3.7.3", storage_version="3.7.0", alarms={Alarm(1, "CORRUPT")})
+    run = etcd_downgrade(cluster, release="3.6", wait_timeout=0)
+    assert (run.refusal, options_in(step_of(run.json))) == ("another_learner", {"state": "absent", "member_id": "0x2"})
+    assert "state: promoted" not in step_of(run.json)

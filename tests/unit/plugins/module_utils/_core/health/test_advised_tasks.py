@@ -1,84 +1,74 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""No refusal or finding of a module advises a membership change that `etcd_member` refuses in the same state."""
+"""The review of a module's advice. `tests/unit/test_small_scope_modules.py` follows it in all small clusters."""
 
 from __future__ import annotations
 
-import re
-from itertools import combinations_with_replacement
-
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import find_concerns
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import check_all_ready
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.advised_tasks import with_possible_advice
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.rolling.gate import may_stop
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, remedies_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, commands_of, either
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import BROKEN, UNTESTED, Link
 
-from tests.support.next_steps import module_step, playbook_step
-from tests.unit.plugins.module_utils._core import clusters
-from tests.unit.plugins.module_utils._core.clusters import absent, cluster, present, promoted, url
+from tests.support.next_steps import playbook_step
 
-KINDS = ("healthy", "dead", "lagging", "alarmed", "unstarted", "learner", "dead_learner", "unstarted_learner")
-ADDITION = present("m9", [url(9)])
+from .. import clusters
+from ..clusters import absent, alarmed, cluster, dead, downgrading, healthy, id_of, learner, voters
 
-
-def states(size, version):
-    for kinds in combinations_with_replacement(KINDS, size - 1):
-        hosts = [getattr(clusters, kind)(f"m{number}") for number, kind in enumerate(("healthy", *kinds), 1)]
-        yield kinds, cluster(*hosts, version=version)
+JOINING = cluster(*voters(3, dead_ones=1), learner("m4"))
 
 
-def advice_in(observed):
-    """Yields the findings, and the refusals of each change."""
-    yield from find_concerns(observed)
-    verdicts = [plan(observed, ADDITION)]
-    for member in observed.members:
-        verdicts += [plan(observed, goal(member_id=f"0x{member.member_id:x}")) for goal in (absent, promoted)]
-    if observed.has_quorum:
-        verdicts += [check_all_ready(observed), *(may_stop(observed, member) for member in observed.members)]
-    yield from (with_possible_advice(observed, verdict) for verdict in verdicts if isinstance(verdict, Refusal))
+def advised(observed, step, **options):
+    """Returns the actions that remain of a next step, or that replace it."""
+    checked = with_possible_advice(observed, Refusal("member_unhealthy", "", step), **options)
+    return [command.action for command in commands_of(checked.next_step, MODULE)]
 
 
-def advised_goals(observed, text):
-    """Yields the first change of a remedy."""
-    removal = re.search(r'state: absent, member_id: "(\w+)"', text)
-    if removal:
-        yield absent(member_id=removal[1])
-    elif "state: present, then" in text:
-        yield ADDITION
-    elif text.startswith("Promote it"):
-        learners = (member for member in observed.members if member.is_learner and observed.status_of(member.member_id))
-        yield promoted(member_id=f"0x{next(learners).member_id:x}")
+def promotion_in(observed):
+    return terms.promotion(observed.learners[0])
 
 
-@pytest.mark.parametrize("version", ["3.4.23", clusters.NEWEST])
-@pytest.mark.parametrize("size", [1, 2, 3, 4, 5])
-def test_an_advised_change_is_not_refused(size, version):
-    refused = []
-    for kinds, observed in states(size, version):
-        for reason in advice_in(observed):
-            assert remedies_of(reason.next_step, MODULE)
-            for remedy in remedies_of(reason.next_step, MODULE):
-                for goal in advised_goals(observed, remedy.text):
-                    verdict = plan(observed, goal)
-                    if isinstance(verdict, Refusal):
-                        refused.append((reason.code, goal.state, verdict.code, kinds, remedy.text))
-    assert refused == []
+@pytest.mark.parametrize(
+    ("observed", "step", "actions"),
+    [
+        (JOINING, either(terms.START, terms.removal(JOINING.members[2])), ["start"]),
+        (JOINING, terms.removal(JOINING.members[2]), ["promote", "remove"]),
+        (JOINING, terms.rebuild("m3"), ["promote", "remove"]),
+        (JOINING, terms.rebuild(terms.NAME), ["rebuild"]),
+        (cluster(*voters(3, dead_ones=1)), terms.rebuild("m3"), ["rebuild"]),
+        (cluster(*voters(3, dead_ones=1)), terms.DEFRAGMENT, ["start", "remove"]),
+        (cluster(*voters(3, dead_ones=2)), terms.CANCEL_DOWNGRADE, ["start"]),
+        (cluster(alarmed("m1"), healthy("m2"), dead("m3")), terms.DISARM, ["start", "remove"]),
+        (cluster(alarmed("m1", "CORRUPT"), healthy("m2"), healthy("m3")), terms.DISARM, ["disarm"]),
+        (downgrading(cluster(*voters(2))), terms.ADD_MEMBER, ["cancel_downgrade"]),
+        (cluster(healthy("m1", ["http://127.0.0.1:2380"])), terms.ADD_MEMBER, ["add"]),
+    ],
+)
+def test_a_refused_task_gives_way_to_what_resolves_its_refusal(observed, step, actions):
+    assert advised(observed, step) == actions
+
+
+@pytest.mark.parametrize(("state", "is_advised"), [(UNTESTED, True), (BROKEN, False)])
+def test_only_a_known_fault_stands_against_a_promotion(state, is_advised):
+    observed = cluster(*voters(3), learner("m4", lag=2000, live=False), links=(Link(id_of("m2"), id_of("m4"), state),))
+    assert ("promote" in advised(observed, promotion_in(observed))) is is_advised
+
+
+def test_a_resolution_does_not_lead_back_to_the_refused_task():
+    observed = cluster(alarmed("m1", "CORRUPT"), alarmed("m2", "CORRUPT"), healthy("m3"), learner("m4"))
+    step = terms.or_removal(promotion_in(observed), observed.learners[0])
+    assert advised(observed, step) == ["remove", "disarm"]
+    assert advised(observed, step, own_action="disarm") == ["remove"]
 
 
 def test_a_playbook_and_an_accepted_code_keep_the_advice():
-    observed = cluster(*clusters.voters(3, dead_ones=1), clusters.learner("m4"), version="3.4.23")
-    refusal = check_all_ready(observed)._replace(next_step=terms.or_removal("Start it.", observed.members[2]))
-    checked = with_possible_advice(observed, refusal)
-    assert (module_step(checked), playbook_step(checked)) == ("Start it.", playbook_step(refusal))
-    assert with_possible_advice(observed, refusal, ["another_learner"]) == refusal
+    refusal = Refusal("member_unhealthy", "", terms.removal(JOINING.members[2]))
+    assert playbook_step(with_possible_advice(JOINING, refusal)) == playbook_step(refusal)
+    assert with_possible_advice(JOINING, refusal, ["another_learner"]) == refusal
 
 
 def test_the_exact_selection_of_a_member_is_always_offered():
-    observed = cluster(*clusters.voters(3, dead_ones=1), clusters.learner("m4"))
-    refusal = clusters.refusal(observed, absent("unknown"))
-    assert (refusal.code, with_possible_advice(observed, refusal)) == ("member_may_remain", refusal)
+    refusal = clusters.refusal(JOINING, absent("unknown"))
+    assert (refusal.code, with_possible_advice(JOINING, refusal)) == ("member_may_remain", refusal)

@@ -21,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmen
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import FOLLOWER, LEADER, Goal, Verdict
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, PLAYBOOK, commands_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ELECTION, WAIT, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Cluster, Transfer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import (
@@ -42,6 +43,7 @@ from ..clusters import (
     id_of,
     lagging,
     learner,
+    promoted,
     refusal,
     unstarted,
     verdict,
@@ -253,6 +255,11 @@ def test_space_refusal_has_a_next_step():
     assert "m2 is a learner" in module_step(refused(plan_disarming(of_learner, DisarmOptions(True))))
 
 
+@pytest.mark.parametrize(("kind", "expected"), [("NOSPACE", "promote m2"), ("CORRUPT", "would_lose_quorum")])
+def test_a_full_learner_can_be_promoted_for_its_defragmentation(kind, expected):
+    assert verdict(cluster(alarmed("m1", kind), learner("m2")), promoted("m2")) == expected
+
+
 def test_alarms_as_text():
     assert alarms_text(sized(cluster(healthy("m1")), quota=0)) == (
         "no active alarms\nm1 has 100 bytes, 20 in use, quota unknown\n"
@@ -295,6 +302,24 @@ def test_corrupt_with_matching_hashes_can_be_accepted():
     found = plan_disarming(sized(CORRUPT), DisarmOptions(accept=("corruption_passed",)), hashes(7, 7, 7))
     assert not isinstance(found, Refusal)
     assert found.steps == (Step(DISARM_CORRUPT, id_of("m3"), "m3"),)
+
+
+@pytest.mark.parametrize(
+    ("compact", "expected"),
+    [(True, "disarm_corrupt m3, compact, defragment m2, disarm_nospace m1"), (False, "disarm_corrupt m3")],
+)
+def test_corrupt_is_disarmed_before_space_is_freed(compact, expected):
+    observed = sized(cluster(alarmed("m1"), healthy("m2"), alarmed("m3", "CORRUPT")), m2=(200, 190))
+    found = plan_disarming(observed, DisarmOptions(compact, ("corruption_passed",)), hashes(7, 7, 7))
+    assert summary(found) == expected
+
+
+@pytest.mark.parametrize(("alarmed_name", "accept"), [("m3", ()), ("m1", (("accept", "would_lose_quorum"),))])
+def test_removal_of_the_corrupt_member_overrides_only_the_alarms_of_the_others(alarmed_name, accept):
+    observed = replace(CORRUPT, alarms=(Alarm(id_of(alarmed_name), "CORRUPT"),))
+    step = refused(plan_disarming(observed, DisarmOptions(), hashes(7, 7, 8))).next_step
+    assert commands_of(step, MODULE)[0].variables == accept
+    assert commands_of(step, PLAYBOOK)[0].variables == (("member", "m3"), *accept)
 
 
 def test_refusal_names_the_corrupt_member():
