@@ -12,6 +12,7 @@ from functools import partial
 
 from .advice import search as advice
 from .advice.states import states
+from .modules import search as modules
 from .search import search
 
 _SECONDS_BETWEEN_NEWS = 10
@@ -40,7 +41,11 @@ def main() -> int:
     with ProcessPoolExecutor() as pool:
         followed = advice.search(states(most_members), partial(pool.map, chunksize=100), News())
     print(f"{followed}\nin {time.monotonic() - start:.0f} s")
-    return 1 if found.broken or followed.broken else 0
+    print(f"The modules' next steps for every cluster of up to {most_members} members ...", flush=True)
+    start = time.monotonic()
+    searches = [modules.search(size) for size in range(1, most_members + 1)]
+    print(*searches, f"in {time.monotonic() - start:.0f} s", sep="\n")
+    return 1 if found.broken or followed.broken or any(one.violations for one in searches) else 0
 
 
 if __name__ == "__main__":

@@ -39,11 +39,11 @@ def clusters(sizes: t.Iterable[int]) -> t.Iterator[Cluster]:
     for size in sizes:
         for kinds in combinations_with_replacement(_KINDS, size):
             members = tuple(Member(number, state, is_voter) for number, (is_voter, state) in enumerate(kinds, 1))
-            if _can_be(members) and any(member.is_voter and member.state in ANSWERING for member in members):
+            if can_be(members) and any(member.is_voter and member.state in ANSWERING for member in members):
                 yield from _led_and_released(members)
 
 
-def _can_be(members: tuple[Member, ...]) -> bool:
+def can_be(members: tuple[Member, ...]) -> bool:
     """What is committed, a majority of the voters has."""
     voters = [member for member in members if member.is_voter]
     return sum(1 for voter in voters if voter.state is not State.BEHIND) >= majority(len(voters))
