@@ -204,7 +204,7 @@ def test_full_cluster_with_a_corrupt_alarm_is_disarmed(cluster):
 @pytest.mark.etcd(size=1)
 def test_interruption_is_accepted(cluster):
     fragment(cluster)
-    assert defrag(cluster, **options_in(step(defrag(cluster), "would_stop_writes"))).changed
+    assert defrag(cluster, **options_in(step(defrag(cluster), "would_stop_writes"), "accept")).changed
     assert_healthy(cluster)
 
 
