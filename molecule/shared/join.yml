@@ -4,13 +4,14 @@
   quorum.etcd.etcd_member:
     name: "{{ inventory_hostname }}"
     peer_urls: "{{ [etcd_peer_url] }}"
+    data_dir: "{{ etcd_data_dir | default(etcd_host_environment.ETCD_DATA_DIR) }}"
   register: registered
 
 - name: Start etcd with the settings that etcd_member returned
   ansible.builtin.command: etcd-start
   environment: "{{ etcd_host_environment | default({}) | combine(registered.environment) }}"
-  register: start
-  changed_when: "'started' in start.stdout"
+  when: registered.needs_start
+  changed_when: true
 
 - name: Promote the learner once it has caught up
   quorum.etcd.etcd_member:

@@ -69,10 +69,14 @@ class SlowLink:
 
 
 class StallingLink(SlowLink):
-    """A relay for a peer port that can leave a message that a member posts unanswered, and fail it much later."""
+    """A relay for a peer port that can leave a message that a member posts unanswered, and fail it much later.
+
+    It never answers a connection whose first request contains one of the strings in `ignored`.
+    """
 
     def __init__(self, target_url: str) -> None:
         super().__init__(target_url, float("inf"))
+        self.ignored: tuple[bytes, ...] = ()
         self.is_stalling = False
         self.stalled: list[socket.socket] = []
 
@@ -85,9 +89,12 @@ class StallingLink(SlowLink):
         _close(*self.stalled)
 
     def _relay(self, caller: socket.socket) -> None:
-        if not self.is_stalling:
+        request = caller.recv(CHUNK_BYTES, socket.MSG_PEEK)
+        if any(text in request for text in self.ignored):
+            self._connections.append(caller)
+        elif not self.is_stalling:
             super()._relay(caller)
-        elif caller.recv(CHUNK_BYTES).startswith(b"POST") and not self.stalled:
+        elif request.startswith(b"POST") and not self.stalled:
             self.stalled.append(caller)
         else:
             caller.close()

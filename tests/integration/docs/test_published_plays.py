@@ -45,14 +45,14 @@ def never_started_voter(site):
 def learner(site):
     never_started(site)
     waiting.until("all members to list the learner", lambda: _members_without_target(site), waiting.DEADLINE_SECONDS)
-    site.start(TARGET, EVERYONE, ETCD_INITIAL_CLUSTER_STATE="existing", **_listen_on_both_ports(site))
+    site.start(TARGET, EVERYONE, ETCD_INITIAL_CLUSTER_STATE="existing", **listen_on_both_ports(site))
     waiting.until("the learner's name", lambda: None if _target(site).get("name") else "none", waiting.DEADLINE_SECONDS)
 
 
 def healthy(site):
     for host in OTHERS:
         site.start(host, EVERYONE, **AT_ONCE)
-    site.start(TARGET, EVERYONE, **AT_ONCE, **_listen_on_both_ports(site))
+    site.start(TARGET, EVERYONE, **AT_ONCE, **listen_on_both_ports(site))
     for host in EVERYONE:
         site.wait_until_healthy(host)
 
@@ -94,10 +94,10 @@ STATES = {
     )
 }
 UNNAMED = {"never_started", "never_started_voter"}
-JOINABLE = {"absent", "learner", "healthy", *UNNAMED}
+JOINABLE = {"absent", "learner", "healthy", "stopped", *UNNAMED}
 
 
-def _listen_on_both_ports(site):
+def listen_on_both_ports(site):
     return {"ETCD_LISTEN_PEER_URLS": f"{site.peer_url(TARGET)},http://{site.address(TARGET)}:{NEW_PEER_PORT}"}
 
 
@@ -143,6 +143,10 @@ def from_readme(site):
     return [{"hosts": TARGET, "tasks": yaml.safe_load(_for_target(files()["tasks.yml"], site))}]
 
 
+def from_readme_join(site):
+    return [{"hosts": TARGET, "tasks": yaml.safe_load(_for_target(files()["join.yml"], site))}]
+
+
 def from_test_guide(site):
     return [site.replacement_play()]
 
@@ -158,14 +162,15 @@ def from_module(index):
     def load(site):
         text = _for_target(module_examples(), site).replace("https://", "http://")
         text = re.sub(r"^ +(ca_cert|client_cert|client_key): .*\n", "", text, flags=re.MULTILINE)
-        text = text.replace("/usr/local/bin/start-etcd", json.dumps(site.starter.command(TARGET)))
         return [{"hosts": TARGET, "tasks": [yaml.safe_load(text)[index]]}]
 
     return load
 
 
 def _for_target(text, site):
-    """Replaces the member and the addresses of an example."""
+    """Replaces the member, the addresses and the paths of an example."""
+    text = text.replace("/usr/local/bin/start-etcd", json.dumps(site.starter.command(TARGET)))
+    text = text.replace("/var/lib/etcd/default", '"{{ data_dir }}"')
     text = re.sub(r"10\.0\.0\.[29]:(238\d)", r"10.0.0.4:\1", text)
     return text.replace("name: n2", f"name: {TARGET}").replace(NETWORK, site.network)
 
@@ -173,8 +178,9 @@ def _for_target(text, site):
 REMOVABLE_BY_NAME = set(STATES) - UNNAMED
 # The play, the check of its goal, and the states in which it succeeds.
 PLAYS = {
-    "guide join": (from_guide("join.yml"), assert_healthy_voter, {*JOINABLE, "stopped"}),
-    "examples join": (from_examples("join.yml"), assert_healthy_voter, {*JOINABLE, "stopped"}),
+    "guide join": (from_guide("join.yml"), assert_healthy_voter, JOINABLE),
+    "examples join": (from_examples("join.yml"), assert_healthy_voter, JOINABLE),
+    "readme join": (from_readme_join, assert_healthy_voter, JOINABLE),
     "module join": (from_module(0), assert_healthy_voter, JOINABLE),
     # Another member's join blocks the removal with which this play begins.
     "test guide replace": (from_test_guide, assert_healthy_voter, {"absent", "healthy"}),
@@ -187,8 +193,8 @@ PLAYS = {
 }
 
 
-def run_play(site, name, *arguments, module_options=None):
-    """Runs a play for the target, and returns the messages of its failed tasks."""
+def run_play(site, name, *arguments, module_options=None, stop_after=None):
+    """Runs a play for the target, or that many of its tasks, and returns the messages of those that have failed."""
     (play,) = PLAYS[name][0](site)
     play.setdefault("vars", {}).update(
         peer_url=site.peer_url(TARGET),
@@ -197,6 +203,9 @@ def run_play(site, name, *arguments, module_options=None):
     for task in tasks_in(play["tasks"]):
         for module in ("quorum.etcd.etcd_member", "quorum.etcd.etcd_gate"):
             task.get(module, {}).update(module_options or {})
+    if stop_after is not None:
+        for task in list(tasks_in(play["tasks"]))[stop_after:]:
+            task["when"] = False
     site.install("play.yml", yaml.safe_dump([play], sort_keys=False))
     ended = site.play_once("play.yml", "--limit", f"{TARGET},localhost", *arguments)
     assert ended
@@ -229,9 +238,9 @@ def test_reimaged_host_joins_after_the_removal_that_the_play_names(site, check_m
     old_id = _target(site)["ID"]
 
     (message,) = run_play(site, "guide join", *check_mode)
-    arguments = re.search(r"\(remove\.yml (.*?)\)", message).group(1).split()
+    member_id = re.search(r'member_id: "(\w+)"', message).group(1)
 
-    assert run_play(site, "guide remove", *arguments) == []
+    assert run_play(site, "guide remove", "-e", f"member_id={member_id}") == []
     assert run_play(site, "guide join") == []
     assert_healthy_voter(site)
     assert _target(site)["ID"] != old_id

@@ -8,8 +8,12 @@ from __future__ import annotations
 import math
 import re
 import socket
+import time
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.endpoint_pool import EndpointPool
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.observe import observe
 
 from etcd_testbed import Cluster, Member, certificates, waiting
 from etcd_testbed.backend import CUT
@@ -134,6 +138,41 @@ def test_a_learner_is_promoted_only_while_each_voter_can_connect(cluster: Cluste
     assert [member.name for member in cluster.members[:2] if member.name in run["refusal"]["message"]] == [voter.name]
     learner.unblock_peer_port()
     assert ensure(cluster, learner, state="promoted").done == ["promote"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("version", on_releases(one_of_each_minor("3.4")))
+def test_the_leader_counts_the_heartbeats_of_a_learner_among_those_of_a_follower(version: str):
+    with Cluster(size=2, learners=1, version=version, timing="default") as cluster:
+        ends = (cluster.leader.member_id, cluster.learners[0].member_id)
+
+        def look() -> str | None:
+            # New readings begin before etcd's probe counts as current.
+            with EndpointPool(Connection(endpoints=tuple(cluster.endpoints))) as pool:
+                for _reading in range(40):
+                    if any(link.has_heartbeats and link[:2] == ends for link in observe(pool).links):
+                        return None
+                    time.sleep(0.1)
+            return "no heartbeats"
+
+        waiting.until("the heartbeats", look)
+
+
+@pytest.mark.slow
+@pytest.mark.etcd(size=3, strict=False, timing="default")
+def test_the_heartbeats_of_the_followers_do_not_confirm_the_link_from_the_leader(cluster: Cluster):
+    """Only the leader's new connections get no response, so it shows the learner as active until they time out."""
+    host = cluster.spare()
+    leader_header = f"X-Server-From: {cluster.leader.member_id:x}".encode()
+    with StallingLink(host.peer_url) as relay:
+        register_and_start(cluster, relay.url, host)
+        relay.ignored = (leader_header, b"/raft/probing")
+        host.restart()
+
+        with untouched(cluster):
+            run = ensure(cluster, name=host.name, **REFUSED)
+
+    assert run.refusal == "peer_url_unreachable", run
 
 
 @pytest.mark.slow

@@ -313,12 +313,33 @@ def test_a_removal_that_misses_its_member_is_refused(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=5, dead=2, strict=False)
-def test_a_removal_succeeds_while_another_member_is_down_but_its_repetition_needs_consent(cluster: Cluster):
+def test_a_removal_is_repeated_while_another_member_is_down(cluster: Cluster):
     first, second = dead_members(cluster)
+    first_id, second_id = (f"0x{member.member_id:x}" for member in (first, second))
     assert ensure(cluster, name=second.name, state="promoted", wait_timeout=0).refusal == "member_unhealthy"
-    removal = ensure(cluster, name=first.name, state="absent")
-    assert (removal.ok, removal.done) == (True, ["remove"])
-    assert ensure(cluster, name=first.name, state="absent").refusal == "member_may_remain"
+    assert ensure(cluster, member_id=first_id, state="absent").done == ["remove"]
+
+    with untouched(cluster):
+        assert not ensure(cluster, member_id=first_id, state="absent").changed
+        assert not ensure(cluster, name=first.name, state="absent").changed
+        assert ensure(cluster, name="server-5", state="absent").refusal == "member_may_remain"
+    assert ensure(cluster, member_id=second_id, state="absent").done == ["remove"]
+
+
+@pytest.mark.parametrize("transport", ["gateway", "grpc"])
+@pytest.mark.etcd(size=3, dead=1, strict=False)
+def test_a_member_that_never_started_is_known_by_its_registered_name(cluster: Cluster, transport: str):
+    (dead,) = dead_members(cluster)
+    successor = cluster.spare()
+    revision = cluster.revision()
+    assert ensure(cluster, name=dead.name, state="absent").done == ["remove"]
+    assert ensure(cluster, successor, transport=transport).done == ["add_learner"]
+
+    assert not ensure(cluster, name=dead.name, state="absent", transport=transport).changed
+    assert ensure(cluster, name=successor.name, state="absent", transport=transport).done == ["remove"]
+
+    assert listed(cluster) == voters_except(cluster, dead, successor)
+    assert (cluster.revision(), cluster.etcdctl("lease", "list").split()[1]) == (revision, "0")
 
 
 @pytest.mark.parametrize(
