@@ -82,10 +82,8 @@ def ensure_member(
             check_mode=check_mode,
             inspect_host=inspection,
         )
-    result: MemberResult = {
-        **outcome_data(outcome, check_mode),
-        **joining_data(outcome.after, outcome.target, identity.name),
-    }
+    settings = joining_data(outcome.after, outcome.target, identity.name)
+    result = t.cast(MemberResult, {**outcome_data(outcome, check_mode), **settings})
     if outcome.host is not None and outcome.target is not None:
         result["needs_start"] = needs_start(outcome.after, outcome.target, is_data_in_use=outcome.host.is_running)
     return result

@@ -183,7 +183,7 @@ PLAYS = {
     "readme join": (from_readme_join, assert_healthy_voter, JOINABLE),
     "module join": (from_module(0), assert_healthy_voter, JOINABLE),
     # Another member's join blocks the removal with which this play begins.
-    "test guide replace": (from_test_guide, assert_healthy_voter, {"absent", "healthy"}),
+    "test guide replace": (from_test_guide, assert_healthy_voter, {"absent", "healthy", "stopped"}),
     "guide remove": (from_guide("remove.yml"), assert_gone, REMOVABLE_BY_NAME),
     "examples remove": (from_examples("remove.yml"), assert_gone, REMOVABLE_BY_NAME),
     "readme remove": (from_readme, assert_gone, REMOVABLE_BY_NAME),

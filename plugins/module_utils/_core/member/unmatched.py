@@ -113,7 +113,7 @@ def _form(name: str) -> str:
 
 def _url_forms(urls: tuple[str, ...]) -> set[tuple[str, str]]:
     """Returns the scheme of each URL with the form of its host. All IPv6 addresses have one form."""
-    forms = set()
+    forms: set[tuple[str, str]] = set()
     for url in comparable_urls(urls):
         scheme = url.partition("://")[0]
         forms.update((scheme, ":" if ":" in host else _form(host)) for host in hosts_in((url,)))

@@ -11,7 +11,6 @@ of the name. So a record does not apply to a member that was added again, or who
 from __future__ import annotations
 
 import hashlib
-import typing as t
 
 from .model import Cluster, Member
 from .peer_urls import comparable_urls
@@ -24,7 +23,7 @@ _LEASE_ID_BITS = 63
 _NAME_BITS = 22
 
 
-def lease_id(member_id: int, peer_urls: t.Iterable[str]) -> int:
+def lease_id(member_id: int, peer_urls: tuple[str, ...]) -> int:
     """Returns the ID of the lease that records the registration of a member."""
     return _digest(" ".join(("quorum.etcd", f"{member_id:x}", *sorted(comparable_urls(peer_urls)))), _LEASE_ID_BITS)
 
