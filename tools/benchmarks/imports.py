@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures the CPU time that the import hook saves, and that each function-level import saves a task that skips it.
+"""Measures the CPU time that each function-level import saves a task that skips it.
 
 As in a real task, the collection is compiled from a source archive on every run, and the standard library is loaded
 from bytecode. Modules that the importing module has already loaded are not counted.

@@ -13,8 +13,8 @@ OPTION_FAULTS = (
     Fault(
         f"{_UTILS}/_functions/etcd_member.py",
         "etcd_member swaps its two timeouts",
-        "wait_timeout=wait_timeout, stall_timeout=stall_timeout",
-        "wait_timeout=stall_timeout, stall_timeout=wait_timeout",
+        "wait_timeout=wait_timeout,\n            stall_timeout=stall_timeout",
+        "wait_timeout=stall_timeout,\n            stall_timeout=wait_timeout",
     ),
     Fault(
         f"{_UTILS}/_operations/member/request.py",

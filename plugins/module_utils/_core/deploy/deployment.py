@@ -13,12 +13,12 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, replace
 
-from ..member.local_data import stale_data
 from ..member.plan_warnings import untested_warnings
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise, in_order
 from ..refusals.check_table import BLOCKING, PASSES, CheckResult
+from ..refusals.member_data import stale_data
 from ..refusals.preconditions import check_changeable
 from ..refusals.quorum import endpoints_remedy, unhealthy_voters
 from ..refusals.refusal import Refusal, run_checks

@@ -8,10 +8,10 @@ from __future__ import annotations
 import typing as t
 
 from ..identity.clusters import Evidence, identify_clusters
-from ..member.local_data import data_of_other_member, stale_data
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, advise, either, in_order
+from ..refusals.member_data import data_of_other_member, stale_data
 from ..refusals.refusal import Refusal
 from ..state.hosts import DATA, INCOMPLETE, STAGED, UNREADABLE, Host, Overrides
 from ..state.model import Cluster, hex_id
@@ -283,7 +283,10 @@ def check_data_ownership(cluster: Cluster, host: Host, overrides: Overrides) -> 
         return _check_may_wipe(stale, host, overrides)
     owner = cluster.member(host.data_dir.member_id) if host.data_dir.state == DATA else None
     if owner is not None and owner.is_started and owner.name != host.name:
-        return data_of_other_member(host, owner)
+        next_step = advise(
+            "Set {} to {} for this host, or move the data back to its original host.", terms.option("name"), owner.name
+        )
+        return data_of_other_member(host, owner, next_step)
     return None
 
 

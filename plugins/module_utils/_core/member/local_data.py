@@ -1,13 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks that a host has its own member's data, or no data if the member is new. The role shares these rules."""
+"""The checks of the option data_dir: a host must have its own member's data, or none if the member is new."""
 
 from __future__ import annotations
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, Text, advise, in_order
+from ..refusals.advice import advise, in_order
+from ..refusals.member_data import data_of_other_member, stale_data
 from ..refusals.refusal import Refusal
 from ..state.hosts import DATA, INCOMPLETE, UNREADABLE, Host
 from ..state.model import Cluster, Member, hex_id
@@ -24,40 +25,6 @@ def check_local_data(cluster: Cluster, host: Host, target: Member | None) -> Ref
         # etcd may be creating its files.
         return refusal._replace(brief=True, binding=True)
     return refusal._replace(final=True, binding=True)
-
-
-def stale_data(cluster: Cluster, host: Host, next_step: Text = "") -> Refusal | None:
-    """Refuses a host whose data belongs to no current member of the cluster."""
-    data = host.data_dir
-    if data.is_vacant:
-        return None
-    if data.state != DATA:
-        message = f"the data directory of {host.name} holds no usable member data: {data.reason}"
-        return Refusal(codes.STALE_DATA, message, next_step)
-    if data.cluster_id != cluster.cluster_id:
-        usage = "runs as a member" if host.is_running else "has the data of a member"
-        message = f"{host.name} {usage} of cluster {hex_id(data.cluster_id)}, not of {hex_id(cluster.cluster_id)}"
-        return Refusal(codes.CLUSTER_ID_MISMATCH, message, next_step)
-    if cluster.member(data.member_id) is None:
-        message = f"{host.name} has the data of member {hex_id(data.member_id)}, which was removed from the cluster"
-        return Refusal(codes.STALE_DATA, message, next_step)
-    return None
-
-
-def data_of_other_member(host: Host, owner: Member) -> Refusal:
-    """Returns the refusal for a host that has the data of `owner`, but is meant to run another member."""
-    return Refusal(
-        codes.AMBIGUOUS_IDENTITY,
-        f"the data directory of {host.name} belongs to member {owner.label} ({hex_id(owner.member_id)})",
-        Advice(
-            in_order(_CHECK_OPTIONS, f"If this host is a clone, stop etcd on it, and move {_directories(host)} away."),
-            advise(
-                "Set {} to {} for this host, or move the data back to its original host.",
-                terms.option("name"),
-                owner.name,
-            ),
-        ),
-    )
 
 
 def _lost_data(host: Host, target: Member | None) -> Refusal | None:
@@ -99,7 +66,8 @@ def _copy(cluster: Cluster, host: Host, target: Member | None) -> Refusal | None
     owner = cluster.member(host.data_dir.member_id) if host.data_dir.state == DATA else None
     if owner is None or owner == target:
         return None
-    return data_of_other_member(host, owner)
+    if_clone = f"If this host is a clone, stop etcd on it, and move {_directories(host)} away."
+    return data_of_other_member(host, owner, in_order(_CHECK_OPTIONS, if_clone))
 
 
 def _directories(host: Host) -> str:

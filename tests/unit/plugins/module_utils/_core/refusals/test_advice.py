@@ -51,7 +51,7 @@ NOT_IN_MODULES = {
 }
 # Code that validates a module's options, or that the role never reaches.
 MODULE_ONLY = re.compile(
-    r"_core/access/|_module/|_functions/(etcd_user|identity_options)|lease_renewal"
+    r"_core/access/|member/local_data|_module/|_functions/(etcd_user|identity_options)|lease_renewal"
     r"|_client/\w+/(addresses|grpc_tls|transport_grpc|gateway_errors)"
 )
 # Planners of operations that another tool's cluster refuses at once, and advice that empties the hosts first.
