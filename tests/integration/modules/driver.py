@@ -23,6 +23,7 @@ from urllib.parse import urlsplit
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state import registrations
 from ansible_collections.quorum.etcd.plugins.module_utils._functions.runner import Function, run_function
 
 from etcd_testbed import Cluster, Member, waiting
@@ -190,6 +191,15 @@ def ensure_without_waiting(cluster: Cluster, member: Member, **arguments: Any) -
     excused = set() if cluster.leader.status()["term"] == term else {"no_quorum"}
     assert set(run.waited_for) <= excused, run
     return run
+
+
+def leases(cluster: Cluster) -> list[int]:
+    return [int(lease["ID"]) for lease in cluster.leader.gateway.call("/kv/lease/leases").get("leases", [])]
+
+
+def record_of(cluster: Cluster, host: Member) -> int:
+    """The ID of the lease that records the registration of this host."""
+    return registrations.lease_id(cluster.registered(host)["ID"], (host.peer_url,))
 
 
 def writable(cluster: Cluster) -> bool:

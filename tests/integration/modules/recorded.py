@@ -14,6 +14,8 @@ from etcd_testbed import Cluster
 from etcd_testbed.recording_proxy import Recorded, RecordingProxy
 
 LOCK = ("/lease/grant", "/kv/lease/revoke")
+# An addition records the member before and after the request, within the lock.
+ADDITION = ["/lease/grant", "/lease/grant", "/cluster/member/add", "/lease/grant", *["/kv/lease/revoke"] * 2]
 MOST_REQUESTS = 200
 
 
@@ -38,7 +40,7 @@ class Recording:
 
     @property
     def changes(self) -> list[str]:
-        """The paths of the requests that change the cluster."""
+        """The paths of the requests that change the cluster, other than its leases."""
         return [path for path in self.mutating if path not in LOCK]
 
     def forget(self) -> None:

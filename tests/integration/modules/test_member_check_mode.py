@@ -11,8 +11,8 @@ import pytest
 
 from etcd_testbed import Cluster
 
-from .driver import ensure, untouched
-from .recorded import recorded
+from .driver import ensure, leases, record_of, untouched
+from .recorded import ADDITION, recorded
 
 ONE_VOTER = pytest.mark.etcd(size=1, strict=False)
 # The leader must not change between the two runs that are compared.
@@ -210,6 +210,7 @@ def test_leader_removal_sends_one_transfer_and_one_removal(cluster: Cluster):
 @pytest.mark.etcd(size=1, strict=False)
 def test_lock_is_released(cluster: Cluster):
     with recorded(cluster) as recording:
-        ensure(cluster, cluster.spare(), **recording.connection)
-        assert recording.mutating == ["/lease/grant", "/cluster/member/add", "/kv/lease/revoke"]
-    assert cluster.leader.gateway.call("/kv/lease/leases").get("leases", []) == []
+        host = cluster.spare()
+        ensure(cluster, host, **recording.connection)
+        assert recording.mutating == ADDITION
+    assert leases(cluster) == [record_of(cluster, host)]

@@ -11,7 +11,7 @@ import pytest
 
 from etcd_testbed import Cluster, Member
 
-from .driver import UNHURRIED, Run, arguments_of, ensure, listed, run_main, voters, writable
+from .driver import UNHURRIED, Run, arguments_of, ensure, leases, listed, record_of, run_main, voters, writable
 from .module_process import ModuleProcess
 from .spies import after_first_call
 
@@ -21,10 +21,6 @@ def run_concurrently(*arguments: dict) -> list[Run]:
     processes = [ModuleProcess("etcd_member", module_arguments) for module_arguments in arguments]
     runs = [process.wait() for process in processes]
     return [run for run in runs if run is not None]
-
-
-def leases(cluster: Cluster) -> list:
-    return cluster.leader.gateway.call("/kv/lease/leases").get("leases", [])
 
 
 @pytest.mark.etcd(size=3, strict=False)
@@ -37,7 +33,7 @@ def test_concurrent_identical_additions_add_one_member(cluster: Cluster):
     assert sorted(run.changed for run in runs) == [False, False, True]
     assert {tuple(run["environment"].items()) for run in runs} == {tuple(runs[0]["environment"].items())}
     assert listed(cluster) == {**voters("etcd1", "etcd2", "etcd3"), host.name: "unstarted learner"}
-    assert leases(cluster) == []
+    assert leases(cluster) == [record_of(cluster, host)]
 
 
 @pytest.mark.etcd(size=1, strict=False)
@@ -51,7 +47,7 @@ def test_only_one_of_three_concurrent_additions_succeeds(cluster: Cluster):
     assert {run.refusal for run in runs if not run.ok} == {"another_learner"}
     assert sorted(listed(cluster).values()) == ["unstarted learner", "voter"]
     assert writable(cluster)
-    assert leases(cluster) == []
+    assert leases(cluster) == [record_of(cluster, host) for host, run in zip(hosts, runs) if run.ok]
 
 
 @pytest.mark.slow

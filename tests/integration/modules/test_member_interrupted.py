@@ -22,7 +22,7 @@ from tests.support.timing import NEVER, on_first_wait
 
 from .driver import arguments_of, ensure, listed, untouched, voters, writable
 from .module_process import ModuleProcess
-from .recorded import Recording, recorded
+from .recorded import ADDITION, Recording, recorded
 
 LEASE = int.from_bytes(b"qrm.etcd", "big")
 
@@ -120,6 +120,9 @@ def kill_and_rerun(job: Job, path: str, number: int, forwarded: bool) -> bool:
         assert len(cluster.member_list()) <= len(cluster.members), "a member was added twice"
         expire_lock(cluster)
         recording.forget()
+        if host.name in listed(cluster) and not host.was_started:
+            by_name = ensure(cluster, name=host.name, state="absent", check_mode=True)
+            assert by_name.planned == ["remove"], "the member has no record"
 
         again = ensure(None, **arguments)
 
@@ -318,7 +321,7 @@ def test_undelivered_lock_request_is_retried(etcd_cluster: Cluster):
         for proxy in recording.proxies.values():
             proxy.cut_off(1, "/lease/grant")
         run = ensure(etcd_cluster, host, **recording.connection)
-        assert recording.mutating == ["/lease/grant", "/lease/grant", "/cluster/member/add", "/kv/lease/revoke"]
+        assert recording.mutating == ["/lease/grant", *ADDITION]
     assert run.done == ["add_learner"], run
 
 

@@ -11,7 +11,7 @@ from etcd_testbed import Cluster, Member, waiting
 from tests.support.next_steps import options_in, step_of
 from tests.support.timing import NEVER
 
-from .driver import ensure, ensure_without_waiting, join, listed, untouched, voters, writable
+from .driver import ensure, ensure_without_waiting, join, leases, listed, untouched, voters, writable
 from .spies import calls_of
 
 
@@ -339,7 +339,7 @@ def test_a_member_that_never_started_is_known_by_its_registered_name(cluster: Cl
     assert ensure(cluster, name=successor.name, state="absent", transport=transport).done == ["remove"]
 
     assert listed(cluster) == voters_except(cluster, dead, successor)
-    assert (cluster.revision(), cluster.etcdctl("lease", "list").split()[1]) == (revision, "0")
+    assert (cluster.revision(), leases(cluster)) == (revision, [])
 
 
 @pytest.mark.parametrize(

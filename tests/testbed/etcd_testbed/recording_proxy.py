@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 UPSTREAM_SECONDS = 60.0
 READING = frozenset({
     "/version", "/health", "/readyz", "/livez", "/metrics", "/members",
-    "/kv/range", "/cluster/member/list", "/auth/authenticate", "/auth/status",
+    "/kv/range", "/kv/lease/timetolive", "/cluster/member/list", "/auth/authenticate", "/auth/status",
     "/maintenance/status", "/maintenance/hash", "/maintenance/hashkv", "/maintenance/snapshot",
 })  # fmt: skip
 """Read-only paths. All others count as mutating."""

@@ -69,9 +69,11 @@ class Registry:
         if endpoint is None or self._ttl_by_lease.get(lease) == ttl:
             return
         with suppress(EtcdError):
-            if endpoint.lease_ttl(lease):
-                endpoint.lease_revoke(lease)
-            endpoint.lease_grant(lease, ttl)
+            granted = endpoint.lease_ttl(lease)
+            if granted != ttl:
+                if granted:
+                    endpoint.lease_revoke(lease)
+                endpoint.lease_grant(lease, ttl)
             self._ttl_by_lease[lease] = ttl
 
     def _delete(self, cluster: Cluster, lease: int) -> None:

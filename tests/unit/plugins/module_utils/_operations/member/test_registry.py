@@ -82,9 +82,10 @@ def test_an_addition_that_may_still_be_applied_keeps_its_record():
     assert removal(cluster, "new") == ["remove"]
 
 
-def test_the_record_of_an_earlier_attempt_is_replaced():
+@pytest.mark.parametrize("earlier_name", ["new", "other"])
+def test_the_record_of_an_earlier_attempt_is_replaced(earlier_name):
     cluster = ScriptedCluster(3, add=[errors.TIMEOUT] * 3)
-    etcd_member(cluster, name="other", peer_urls=URLS)
+    etcd_member(cluster, name=earlier_name, peer_urls=URLS)
     etcd_member(cluster, name="new", peer_urls=URLS)
     assert cluster.leases == RECORD
 
