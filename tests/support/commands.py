@@ -1,12 +1,14 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs shell commands as root in a container, and captures their complete output."""
+"""Runs shell commands as root in a container, captures their complete output, and copies files."""
 
 from __future__ import annotations
 
 import io
 import tarfile
+import tempfile
+from pathlib import Path
 from typing import Any
 
 from docker.models.containers import Container
@@ -30,6 +32,17 @@ def printed_by(container: Container, command: str, *arguments: object, **variabl
     printed = result.output.decode().removesuffix(END_MARKER) if is_complete else download_text(container, OUTPUT_FILE)
     assert result.exit_code == 0, printed
     return printed
+
+
+def upload(container: Container, source: Path, path: str | Path) -> None:
+    """Copies a file into the container, and creates its parent directories."""
+    with tempfile.TemporaryFile() as file, source.open("rb") as content:
+        with tarfile.open(fileobj=file, mode="w") as archive:
+            entry = tarfile.TarInfo(str(path).lstrip("/"))
+            entry.size, entry.mode = source.stat().st_size, source.stat().st_mode
+            archive.addfile(entry, content)
+        file.seek(0)
+        container.put_archive("/", file)
 
 
 def download_text(container: Container, path: str) -> str:

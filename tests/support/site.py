@@ -58,7 +58,7 @@ def containers_of(hosts: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def shared_directory(folder: Path) -> Path:
-    """Returns the directory that the hosts of `hosts_with_systemd` mount read-only at the same path."""
+    """Returns the directory with the SSH key and sockets of the hosts of `hosts_with_systemd`."""
     return folder / "lab" / "lab"
 
 

@@ -71,7 +71,6 @@ def test_new_files_have_the_expected_owner_and_mode(host, name, owner, mode):
 
 
 def test_no_stray_keys_remain(host):
-    # -xdev excludes the scenario directory, which is mounted from the controller.
     assert sorted(host.check_output("find /etc /var /tmp -xdev -name '*.key'").split()) == [
         f"{PKI}/{kind}.key" for kind in ("client", "peer", "server")
     ]

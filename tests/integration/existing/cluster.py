@@ -28,7 +28,7 @@ from tests.integration.existing.kubespray import Kubespray
 from tests.integration.existing.kubespray_docker import KubesprayDocker
 from tests.integration.existing.layout import on_each
 from tests.integration.existing.pigsty import Pigsty
-from tests.support.site import Site, containers_of, hosts_with_systemd, prefixed, shared_directory
+from tests.support.site import Site, containers_of, hosts_with_systemd, prefixed
 
 RUNTIME_CAPABILITIES = ("SYS_ADMIN", "SYS_PTRACE")
 LAYOUTS = {
@@ -152,10 +152,7 @@ def hosts_without_etcd(folder, count, runtime_image=None):
     options = {"runtime_image": runtime_image, "capabilities": RUNTIME_CAPABILITIES if runtime_image else ()}
     with hosts_with_systemd(folder, *names, has_etcd=False, **options) as hosts:
         containers = containers_of(hosts)
-        yield [
-            Host(name, host.pop("etcd_address"), host, containers[name], shared_directory(folder))
-            for name, host in hosts.items()
-        ]
+        yield [Host(name, host.pop("etcd_address"), host, containers[name]) for name, host in hosts.items()]
 
 
 @contextmanager

@@ -5,28 +5,23 @@
 
 from __future__ import annotations
 
-import os
 import shlex
-import shutil
-import tempfile
+import uuid
 from pathlib import Path
 
-from tests.support.commands import printed_by
+from tests.support.commands import printed_by, upload
 
 FORWARDER_PORT = 12379
+STAGING = Path("/var/staged")
 
 
 class Host:
-    """`shared` is a directory of the controller that the container mounts at the same path."""
-
-    def __init__(self, name, address, connection, container, shared):
+    def __init__(self, name, address, connection, container):
         self.name = name
         self.address = address
         self.connection = connection
         self.container = container
         self.installed = []
-        self._shared = shared
-        self._staging = None
         self._script = []
 
     def shell(self, command):
@@ -62,20 +57,13 @@ class Host:
 
     def stage(self, source):
         """A path at which the host can read a file of the controller until the end of `apply`."""
-        self._staging = self._staging or Path(tempfile.mkdtemp(dir=self._shared))
-        staged = self._staging / source.name
-        try:
-            os.link(source.resolve(), staged)
-        except OSError:
-            shutil.copy(source, staged)
+        staged = STAGING / uuid.uuid4().hex / source.name
+        upload(self.container, source, staged)
         return staged
 
     def apply(self):
         script, self._script = self._script, []
-        self.shell("\n".join(["set -e", *script]))
-        if self._staging:
-            shutil.rmtree(self._staging)
-            self._staging = None
+        self.shell("\n".join(["set -e", *script, f"rm -rf {STAGING}"]))
 
     def forward(self, port):
         """Lets the controller reach a loopback port at `FORWARDER_PORT`."""

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import dataclasses
+import ssl
 from urllib.parse import urlsplit
 
 import pytest
@@ -13,7 +13,6 @@ import pytest
 from etcd_testbed import Cluster, releases, waiting
 from etcd_testbed.docker import backend as docker_backend
 from etcd_testbed.docker.ownership import RUN, run_id
-from etcd_testbed.docker.preflight import engine_for_clusters
 
 pytestmark = pytest.mark.usefixtures("engine")
 SECONDS = 60
@@ -148,13 +147,15 @@ def test_clusters_do_not_see_each_other(engine):
         assert one.member_list()[0]["ID"] != other.member_list()[0]["ID"]
 
 
-def test_where_addresses_of_containers_cannot_be_reached_ports_are_published(monkeypatch):
-    def behind_a_wall(image):
-        return dataclasses.replace(engine_for_clusters(image), publishes_ports=True)
-
-    monkeypatch.setattr(docker_backend, "engine_for_clusters", behind_a_wall)
-    with Cluster(backend="docker") as cluster:
+def test_without_a_route_to_the_containers_a_cluster_is_used_through_the_engine(monkeypatch):
+    monkeypatch.setattr(docker_backend, "is_local_network", lambda _network: False)
+    with Cluster(backend="docker", tls=True) as cluster:
         assert addresses(cluster) == {"127.0.0.1"}
         assert len(set(cluster.endpoints)) == 3
         cluster.put("key", "value")
+        leader = cluster.leader
+        leader.kill()
+        with pytest.raises((ConnectionError, ssl.SSLError)):
+            leader.status()
+        leader.restart()
         assert cluster.etcdctl("get", "key", "--print-value-only") == "value\n"

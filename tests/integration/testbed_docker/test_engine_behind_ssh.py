@@ -21,7 +21,7 @@ import yaml
 
 from etcd_testbed import Cluster, waiting
 from etcd_testbed.backend import BackendUnavailable
-from etcd_testbed.docker import lab
+from etcd_testbed.docker import backend, lab
 from etcd_testbed.docker.engine import connect
 from etcd_testbed.docker.ownership import RUN, labels, run_id
 from etcd_testbed.docker.tunnel import ENGINE_SOCKET
@@ -34,6 +34,7 @@ SECONDS = 60
 @pytest.fixture
 def other_machine(engine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
     """Its address as DOCKER_HOST has it."""
+    monkeypatch.setattr(backend, "is_local_network", lambda _network: False)
     port, key = PORTS.take(), tmp_path / "key"
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
     serve = (
@@ -46,7 +47,11 @@ def other_machine(engine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> It
         detach=True,
         network_mode="host",
         labels=labels(),
-        volumes=[f"{ENGINE_SOCKET}:{ENGINE_SOCKET}", f"{key}.pub:/key.pub:ro"],
+        volumes=[
+            f"{ENGINE_SOCKET}:{ENGINE_SOCKET}",
+            f"{key}.pub:/key.pub:ro",
+            f"{shutil.which('docker')}:/usr/bin/docker:ro",
+        ],
     )
     ssh = tmp_path / "programs" / "ssh"
     ssh.parent.mkdir()

@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -20,9 +22,12 @@ import yaml
 
 from etcd_testbed import releases
 from etcd_testbed.backend import BackendAbsent
-from etcd_testbed.docker import lab, ssh
+from etcd_testbed.docker import backend, lab, ssh
+from etcd_testbed.docker.engine import EngineFailed
 from etcd_testbed.docker.lab import Scenario, WrongScenario
 from etcd_testbed.docker.ownership import LAB
+from etcd_testbed.images import recipe
+from etcd_testbed.member import MemberExited
 from tests.support.commands import printed_by
 
 
@@ -246,6 +251,53 @@ def test_hosts_are_reached_through_the_engine_where_there_is_no_ssh(engine, scen
     [host] = hosts_in(made.inventory).values()
     assert host["ansible_connection"] == "community.docker.docker"
     assert on(engine, host, "systemctl is-system-running || systemctl --failed").strip() == "running"
+
+
+@pytest.mark.parametrize("kind", ["node", "systemd"])
+def test_hosts_mount_no_file_of_the_client(engine, kind):
+    # A host with systemd covers this directory at boot.
+    with tempfile.TemporaryDirectory(dir="/var/tmp") as folder:
+        made = Scenario("copies", Path(folder), ("etcd1",), {"size": 1, "tls": True}, kind, None)
+        try:
+            lab.create(made)
+            (container,) = containers_of(engine, made)
+        finally:
+            lab.destroy(made)
+    mounts = container.attrs["Mounts"]
+    assert all(mount["Source"].startswith("/sys/fs/cgroup") for mount in mounts if mount["Type"] == "bind")
+    (volume,) = (mount["Name"] for mount in mounts if mount["Destination"] == str(made.files))
+    assert engine.volumes.list(filters={"name": volume}) == []
+
+
+@pytest.mark.parametrize("kind", ["node", "systemd"])
+def test_a_member_that_fails_to_start_shows_its_log(scenario, kind):
+    made = scenario(1, kind=kind, cluster={"size": 1, "flags": {"heartbeat_interval": "soon"}})
+    with pytest.raises(MemberExited, match="soon"):
+        lab.create(made)
+
+
+@pytest.mark.parametrize("has_route", [True, False])
+@pytest.mark.parametrize(("kind", "cluster"), [("node", {"size": 1}), ("node", {}), ("systemd", {"size": 1})])
+def test_a_container_that_fails_to_start_shows_its_log(engine, scenario, monkeypatch, kind, cluster, has_route):
+    recipe_text = f'FROM {recipe.image_name("plain")}\nCMD ["sh", "-c", "echo cannot boot; exit 3"]'
+    image, _ = engine.images.build(fileobj=io.BytesIO(recipe_text.encode()), rm=True)
+    monkeypatch.setenv(recipe.OVERRIDE, image.id)
+    monkeypatch.setattr(backend, "is_local_network", lambda _network: has_route)
+    made = scenario(1, kind=kind, cluster=cluster)
+    try:
+        with pytest.raises(EngineFailed, match=r"(?s)code 3.*cannot boot"):
+            lab.create(made)
+    finally:
+        engine.images.remove(image.id)
+    assert (containers_of(engine, made), networks_of(engine, made)) == ([], [])
+
+
+def test_a_writer_sends_nothing_to_addresses_of_another_network(engine, scenario, monkeypatch):
+    monkeypatch.setattr(backend, "is_local_network", lambda _network: False)
+    made = scenario(1, cluster={"size": 1}, writer=True)
+    with pytest.raises(WrongScenario, match="writer"):
+        lab.create(made)
+    assert (containers_of(engine, made), networks_of(engine, made)) == ([], [])
 
 
 def test_destroying_leaves_nothing_of_this_scenario_and_all_of_the_others(engine, scenario):

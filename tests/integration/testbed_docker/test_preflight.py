@@ -115,12 +115,6 @@ def test_an_engine_that_is_too_old(fake_engine):
         connect()
 
 
-def test_an_engine_of_another_machine(monkeypatch):
-    monkeypatch.setenv("DOCKER_HOST", "tcp://192.0.2.1:2375")
-    with one_line("tcp://192.0.2.1:2375", "another machine"):
-        preflight.engine_for_clusters("any:image")
-
-
 def test_an_image_that_was_not_built(fake_engine):
     fake_engine({"/version": VERSION, "/info": INFO})
     with one_line(recipe.image_name(), "etcd-testbed images build", kind=BackendAbsent):

@@ -105,6 +105,11 @@ class Host(ABC):
         """The advertised client address."""
         return self.client
 
+    def log_tail(self, lines: int) -> str:
+        """Returns the last lines of etcd's output."""
+        text = self.log.read_text(errors="replace") if self.log.exists() else ""
+        return "\n".join(text.splitlines()[-lines:])
+
     def thread_states(self) -> set[str]:
         """Returns the state codes of etcd's threads, from /proc."""
         stats = Path(f"/proc/{self.pid}/task").glob("*/stat")

@@ -138,8 +138,7 @@ class Member:
         return bool(self.status()["is_learner"])
 
     def log_tail(self, lines: int = 40) -> str:
-        text = self.log.read_text(errors="replace") if self.log.exists() else ""
-        return "\n".join(text.splitlines()[-lines:])
+        return self._host.log_tail(lines)
 
     # -- starting ------------------------------------------------------------------------------------------------------
 

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import json
 import re
-import shutil
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -21,8 +20,9 @@ import pytest
 
 from etcd_testbed import archives, releases
 from tests.integration.playbooks.incidents import fails_after
+from tests.support.commands import upload
 from tests.support.findings import cause_in
-from tests.support.site import Site, hosts_with_systemd, prefixed, shared_directory
+from tests.support.site import Site, hosts_with_systemd, prefixed
 from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 
 OLD, NEW = ETCD_3_6, ETCD_3_7
@@ -110,10 +110,8 @@ apt-get update
 class AptHost(Site):
     """One host. The variables of a run have their prefix, because `release` is not one of the role's."""
 
-    @property
-    def programs(self) -> Path:
-        """The programs of each release, on the host."""
-        return shared_directory(self.folder) / "programs"
+    programs = Path("/var/programs")
+    """The programs of each release, on the host."""
 
     def root(self, command: str, *arguments: object) -> str:
         return self.shell("etcd1", command, *arguments)
@@ -152,9 +150,8 @@ def host(engine, tmp_path: Path) -> Iterator[AptHost]:
     with hosts_with_systemd(tmp_path, "etcd1", version=NEW, capabilities=("SYS_ADMIN",), has_etcd=False) as hosts:
         host = AptHost(tmp_path, hosts)
         for version in (OLD, NEW):
-            (host.programs / version).mkdir(parents=True)
             for program in releases.find(version).programs:
-                shutil.copy(program, host.programs / version)
+                upload(host.containers["etcd1"], program, host.programs / version / program.name)
         yield host
 
 

@@ -19,8 +19,9 @@ from tests.support import findings
 from tests.support.age_keys import new_key
 from tests.support.ansible_playbook import ansible_environment
 from tests.support.checkouts import staged_files
+from tests.support.commands import upload
 from tests.support.next_steps import step_of
-from tests.support.site import CLOSED_PORT, Site, codes, hosts_with_systemd, shared_directory
+from tests.support.site import CLOSED_PORT, Site, codes, hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
 
@@ -38,8 +39,8 @@ def recipient(tmp_path):
 
 
 def install_age(site):
-    binary = shutil.copy(shutil.which("age"), shared_directory(site.folder))
-    site.on_all(f"install {binary} /usr/bin/age")
+    for name in site.group:
+        upload(site.containers[name], Path(shutil.which("age")), "/usr/bin/age")
 
 
 def refusal(site, *arguments, **variables):

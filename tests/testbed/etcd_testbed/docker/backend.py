@@ -11,6 +11,7 @@ import ipaddress
 import itertools
 import os
 import shutil
+import socket
 import sys
 import threading
 import warnings
@@ -85,6 +86,7 @@ class DockerBackend(Backend):
                 "Id"
             ]
             subnet = self._client.api.inspect_network(self._network)["IPAM"]["Config"][0]["Subnet"]
+        self.has_route = is_local_network(self._network)
         addresses = itertools.islice(ipaddress.ip_network(subnet).hosts(), MAX_ADDRESSES)
         self.server_names = (*Backend.server_names, *map(str, addresses))
         self._setting = Setting(
@@ -99,13 +101,8 @@ class DockerBackend(Backend):
             capabilities=place.capabilities,
             outlives_run=place.outlives_run,
             runs_containers=runtime_image is not None,
+            has_route=self.has_route,
         )
-
-    @property
-    def other_machine(self) -> str | None:
-        """The remote Docker host, if any: ``ssh://user@machine``."""
-        tunnel = self._setting.engine.tunnel
-        return tunnel.destination if tunnel else None
 
     def host(self, name: str) -> ContainerHost:
         host = ContainerHost(name, f"{self._prefix}-{hostname_of(name)}", self._setting, self._workers)
@@ -138,6 +135,11 @@ class DockerBackend(Backend):
             )
         return response.output
 
+    def disconnect(self) -> None:
+        """Ends this process's relays to the hosts, which keep running."""
+        for host in self.hosts.values():
+            host.disconnect()
+
     def close(self) -> None:
         if self._closed.is_set():
             return
@@ -157,7 +159,7 @@ class DockerBackend(Backend):
                 )
 
     def _as_seen_inside(self, environment: Mapping[str, str]) -> dict[str, str]:
-        """Replaces published ports, which containers cannot reach, with container addresses."""
+        """Replaces relayed ports, which containers cannot reach, with container addresses."""
         translated = dict(environment)
         for host in self.hosts.values():
             outside, inside = f"{host.client.host}:{host.client.port}", f"{host.address}:{CLIENT_PORT}"
@@ -170,6 +172,14 @@ def place_of_this_run(client: docker.DockerClient) -> Place:
     clean_up_after_this_run(os.getpid())
     remove_leftovers_once(os.getpid(), client)
     return Place(f"{NAME}-{run_id()}-{next(_clusters)}", session.current().new_directory(), labels())
+
+
+def is_local_network(network_id: str) -> bool:
+    """Returns whether this process has a route to the containers, because it sees the bridge of their network.
+
+    A probe could not tell: on another network, a container's address may belong to a real machine.
+    """
+    return any(name == f"br-{network_id[:12]}" for _index, name in socket.if_nameindex())
 
 
 def programs_on_hosts(release: releases.Release) -> dict[str, str]:

@@ -71,6 +71,11 @@ def engine_address() -> str:
     return os.environ.get("DOCKER_HOST") or "the local socket"
 
 
+def client_options() -> list[str]:
+    """Returns the options with which the `docker` command reaches this engine, also from another shell."""
+    return [f"-H={address}"] if (address := os.environ.get("DOCKER_HOST")) else []
+
+
 def is_absent(error: BaseException) -> bool:
     """Returns whether there is no engine, or the user has no access to it.
 

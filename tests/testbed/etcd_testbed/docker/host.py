@@ -10,6 +10,7 @@ timeout. Like a child process, an exec provides output, a PID and an exit code.
 from __future__ import annotations
 
 import concurrent.futures
+import contextlib
 import functools
 import hashlib
 import json
@@ -19,7 +20,7 @@ import tarfile
 import tempfile
 import threading
 import time
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from signal import SIGKILL, Signals
@@ -29,9 +30,10 @@ from ..backend import Address, Host
 from ..images import recipe
 from ..images.python import archive_cache
 from . import etcdctl
-from .engine import EngineFailed, asking
+from .engine import EngineFailed, asking, client_options
 from .ownership import remove_container
-from .preflight import Engine
+from .preflight import Engine, require_client
+from .relay import Relay
 
 CLIENT_PORT = 2379
 PEER_PORT = 2380
@@ -46,6 +48,7 @@ BOOT_SECONDS = 120
 EMPTY_AT_BOOT = {"/run": "", "/run/lock": "", "/var/tmp": "noexec"}
 BOOT_POLL_SECONDS = 0.1
 POLL_SECONDS = 0.005
+LOG_LINES = 15
 UNIT = """\
 [Unit]
 Description=etcd
@@ -91,7 +94,7 @@ class Setting:
     directory: Path
     labels: Mapping[str, str]
     programs: Mapping[str, str]
-    """Binaries to mount: maps container paths to local paths."""
+    """Binaries to install: maps container paths to local paths."""
     partitionable: bool
     kind: str = "node"
     """``node``, or ``systemd``: a host that boots an init system."""
@@ -101,6 +104,8 @@ class Setting:
     """Whether the hosts outlive this process. etcd then logs to Docker, because no process writes a log file."""
     runs_containers: bool = False
     """Whether the hosts run a container runtime, and therefore have their own cgroup namespace."""
+    has_route: bool = True
+    """Whether this process reaches the containers' addresses. Otherwise it connects through the engine."""
 
 
 def hostname_of(name: str) -> str:
@@ -125,6 +130,8 @@ class ContainerHost(Host):
         self._setting = setting
         self._api = setting.engine.client.api
         self.container_name = container_name
+        self.has_route = setting.has_route
+        self._relay: Relay | None = None
         self._creation = workers.submit(self._create)
         self._etcd_exec_id: str | None = None
         self._log_writer: threading.Thread | None = None
@@ -150,9 +157,8 @@ class ContainerHost(Host):
 
     @property
     def advertised_client(self) -> Address:
-        """The advertised client address. A remote lab uses the container's, as it outlives the forwarded ports."""
-        is_lab_elsewhere = self._setting.engine.tunnel and self._setting.outlives_run
-        return Address(self.address, CLIENT_PORT) if is_lab_elsewhere else self.client
+        """The advertised client address. A lab uses the container's, because it outlives the relay."""
+        return Address(self.address, CLIENT_PORT) if self._setting.outlives_run else self.client
 
     @functools.cached_property
     def peer_from_here(self) -> Address:  # type: ignore[override]
@@ -160,13 +166,45 @@ class ContainerHost(Host):
 
     def _from_here(self, port: int) -> Address:
         """Returns the address at which the local machine reaches a port of the container."""
-        engine = self._setting.engine
-        if engine.tunnel:
-            return Address("127.0.0.1", engine.tunnel.port_of(self.address, port))
-        if not engine.publishes_ports:
+        if self.has_route:
             return Address(self.address, port)
-        published = self._creation.result()["NetworkSettings"]["Ports"][f"{port}/tcp"][0]
-        return Address(published["HostIp"], int(published["HostPort"]))
+        if self._relay is None:
+            with self._explaining_exit():
+                self._relay = Relay(self.exec_command(PYTHON), PORTS)
+        return Address("127.0.0.1", self._relay.ports[port])
+
+    def exec_command(self, *command: str) -> list[str]:
+        """Returns the local command that runs `command` in the container, with its input and output."""
+        require_client()
+        return ["docker", *client_options(), "exec", "--interactive", self.container, *command]
+
+    def log_tail(self, lines: int) -> str:
+        if self._setting.kind == "systemd":
+            journal = ["journalctl", "--unit=etcd", "--output=cat", f"--lines={lines}"]
+            return self.run(["sh", "-c", 'journalctl --sync; exec "$@"', "sh", *journal]).output.strip()
+        return self._container_log(lines) if self._setting.outlives_run else super().log_tail(lines)
+
+    def _container_log(self, lines: int) -> str:
+        with asking(f"read the log of {self.name}"):
+            return self._api.logs(self.container, tail=lines).decode(errors="replace").strip()
+
+    @contextlib.contextmanager
+    def _explaining_exit(self) -> Iterator[None]:
+        """Replaces an EngineFailed with one that has the container's log, if the container has exited."""
+        try:
+            yield
+        except EngineFailed:
+            self._require_running()
+            raise
+
+    def _require_running(self) -> None:
+        with asking(f"see whether {self.name} runs"):
+            state = self._api.inspect_container(self.container)["State"]
+        if not state["Running"]:
+            raise EngineFailed(
+                f"the container of {self.name} exited with code {state['ExitCode']}; check that the engine can run the "
+                f"image {self._setting.image}. Last log lines:\n{self._container_log(LOG_LINES) or '(none)'}"
+            )
 
     def thread_states(self) -> set[str]:
         """Returns the state codes of etcd's threads."""
@@ -180,7 +218,7 @@ class ContainerHost(Host):
         if self._setting.kind == "systemd":
             self.wait_up()
             command = ["sh", "-ec", AS_UNIT]
-        with asking(f"start etcd on {self.name}"):
+        with self._explaining_exit(), asking(f"start etcd on {self.name}"):
             exec_id = self._api.exec_create(self.container, command, environment=dict(environment))["Id"]
             output = self._api.exec_start(exec_id, stream=not detached, detach=detached)
         self._etcd_exec_id = exec_id
@@ -254,7 +292,7 @@ class ContainerHost(Host):
     def wait_up(self) -> None:
         """Waits until the host accepts commands and, with systemd, has finished booting."""
         if self._setting.kind != "systemd":
-            self._creation.result()
+            self._require_running()
             return
         deadline = time.monotonic() + BOOT_SECONDS
         while True:
@@ -280,7 +318,7 @@ class ContainerHost(Host):
 
     def run(self, command: Sequence[str], environment: Mapping[str, str] | None = None) -> Answer:
         """Runs a command in the container and waits for it to exit."""
-        with asking(f"run {command[0]} on {self.name}"):
+        with self._explaining_exit(), asking(f"run {command[0]} on {self.name}"):
             exec_id = self._api.exec_create(self.container, list(command), environment=dict(environment or {}))["Id"]
             output, errors = self._api.exec_start(exec_id, demux=True)
             exit_code = self._api.exec_inspect(exec_id)["ExitCode"]
@@ -288,11 +326,18 @@ class ContainerHost(Host):
             exit_code, (output or b"").decode(errors="replace"), (errors or b"").decode(errors="replace").strip()
         )
 
+    def disconnect(self) -> None:
+        """Ends the relay, if there is one. The container keeps running."""
+        if self._relay:
+            self._relay.close()
+            self._relay = None
+
     def remove(self) -> None:
         """Removes the container, even if it is still being created."""
         if self._creation.cancel():
             return
         concurrent.futures.wait([self._creation])
+        self.disconnect()
         with asking(f"remove the container of {self.name}"):
             remove_container(self._setting.engine.client, self.container_name)
 
@@ -309,19 +354,21 @@ class ContainerHost(Host):
                 labels=dict(setting.labels),
                 host_config=self._api.create_host_config(**host_settings(setting)),
                 networking_config=network,
-                ports=list(PORTS),
+                # A volume stays visible below the directories that a host empties or covers at boot, such as /var/tmp.
+                volumes=[str(setting.directory)],
+                # systemd writes its messages to the console, which only a container with a terminal has.
+                tty=setting.kind == "systemd",
             )["Id"]
-            if setting.engine.tunnel:
-                self._copy_files(container)
+            self._copy_files(container)
             self._api.start(container)
             return self._api.inspect_container(container)
 
     def _copy_files(self, container: str) -> None:
-        """Copies the binaries and the cluster directory, which a remote engine cannot mount."""
+        """Copies the binaries and the cluster directory. A mount would need an engine that sees the same files."""
         with tempfile.TemporaryFile() as file:
             with tarfile.open(fileobj=file, mode="w") as archive:
                 for container_path, local_path in self._setting.programs.items():
-                    archive.add(os.path.realpath(local_path), container_path)
+                    archive.add(os.path.realpath(local_path), container_path, filter=_owned_by_root)
                 archive.add(self._setting.directory, filter=_owned_by_root)
             file.seek(0)
             self._api.put_archive(container, "/", file)
@@ -362,21 +409,9 @@ def _owned_by_root(entry: tarfile.TarInfo) -> tarfile.TarInfo:
 
 
 def host_settings(setting: Setting) -> dict[str, Any]:
-    """Returns a container's mounts, published ports and capabilities. It is never privileged."""
-    mounted = {local_path: container_path for container_path, local_path in setting.programs.items()}
-    mounted[str(setting.directory)] = str(setting.directory)
-    binds = [
-        *(
-            f"{local_path}:{container_path}:ro"
-            for local_path, container_path in mounted.items()
-            if not setting.engine.tunnel
-        ),
-        f"{recipe.ARCHIVES}:{archive_cache.FOLDER}:rw",
-    ]
-    settings: dict[str, Any] = {
-        "cap_add": [*(["NET_ADMIN"] if setting.partitionable else []), *setting.capabilities],
-        "port_bindings": dict.fromkeys(PORTS, ("127.0.0.1", None)) if setting.engine.publishes_ports else {},
-    }
+    """Returns a container's mounts and capabilities. It is never privileged, and mounts no file of the client."""
+    binds = [f"{recipe.ARCHIVES}:{archive_cache.FOLDER}:rw"]
+    settings: dict[str, Any] = {"cap_add": [*(["NET_ADMIN"] if setting.partitionable else []), *setting.capabilities]}
     if setting.kind != "systemd":
         return {**settings, "binds": binds, "init": True}
     if "SYS_ADMIN" in setting.capabilities:

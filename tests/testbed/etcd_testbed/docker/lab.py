@@ -27,7 +27,6 @@ from __future__ import annotations
 
 import concurrent.futures
 import dataclasses
-import os
 import re
 import shlex
 import shutil
@@ -46,6 +45,7 @@ from ..images import recipe
 from ..state import State
 from . import ssh
 from .backend import NAME, DockerBackend, Place
+from .engine import client_options
 from .host import CLIENT_PORT, PYTHON, ContainerHost, hostname_of
 from .molecule_config import LOGIN_SCRIPT, options_of
 from .ownership import LAB, lab_labels, project_folder, remove_labelled
@@ -135,7 +135,7 @@ class Scenario:
 
     @property
     def files(self) -> Path:
-        """The directory with the certificates, mounted into the containers at this same path."""
+        """The directory with the certificates, copied into the containers at this same path."""
         return _files_in(self.directory)
 
     @property
@@ -169,14 +169,9 @@ def _inventory_in(directory: Path) -> Path:
 def create(scenario: Scenario) -> None:
     """Removes leftovers of an earlier run, creates the hosts and the cluster, and writes the inventory."""
     engine = engine_with([recipe.image_name(scenario.kind, scenario.suite)])
-    uses_ssh = scenario.kind == "systemd" and ssh.is_here() and not engine.publishes_ports
+    uses_ssh = scenario.kind == "systemd" and ssh.is_here()
     if not uses_ssh:
         require_connection_plugin()
-    if engine.tunnel and scenario.has_writer:
-        raise WrongScenario(
-            f"the option writer needs direct access to the members on {engine.tunnel.destination}; run the "
-            "scenario there"
-        )
     remove_labelled(engine.client, LAB, scenario.lab)
     writing.end(scenario.files)
     ssh.close(scenario.files)
@@ -198,6 +193,7 @@ def create(scenario: Scenario) -> None:
     def make_backend(version: str | None, *, partitionable: bool) -> Backend:
         del partitionable  # A lab's hosts can always be cut off, by the scenario's own tasks.
         backends.append(DockerBackend(version, partitionable=True, place=place))
+        _require_route_for_writer(scenario, backends[0])
         # A role may put the hosts' names in its URLs.
         backends[0].server_names += tuple(filter(DNS_NAME.fullmatch, map(hostname_of, scenario.hosts)))
         return backends[0]
@@ -227,11 +223,20 @@ def create(scenario: Scenario) -> None:
         for backend in backends:
             backend.close()
         raise
+    backends[0].disconnect()
     scenario.inventory.parent.mkdir(parents=True, exist_ok=True)
     scenario.inventory.write_text(yaml.safe_dump(lab_inventory, sort_keys=False))
     _write_login_script(scenario, backends[0])
     if scenario.has_writer:
         writing.start(scenario.files, lab_inventory["all"]["vars"]["etcd_connection"])
+
+
+def _require_route_for_writer(scenario: Scenario, backend: DockerBackend) -> None:
+    if scenario.has_writer and not backend.has_route:
+        raise WrongScenario(
+            "the option writer needs a route to the containers; remove it, or run the scenario on the engine's "
+            "machine, outside a container"
+        )
 
 
 def _require_platforms(scenario: Scenario, state: State) -> None:
@@ -371,9 +376,8 @@ def make_plain_hosts(scenario: Scenario, backend: DockerBackend) -> dict[str, An
 def reach_over_ssh(scenario: Scenario, backend: DockerBackend, described: Mapping[str, Any]) -> None:
     """Switches the inventory to SSH."""
     # Use host variables, to override those that Molecule sets.
-    over_ssh = ssh.open_to(backend.hosts.values(), scenario.files, backend.other_machine)
-    for name, host in backend.hosts.items():
-        described["all"]["hosts"][name] |= {**over_ssh, "ansible_host": host.address}
+    for name, variables in ssh.open_to(backend.hosts.values(), scenario.files).items():
+        described["all"]["hosts"][name] |= variables
 
 
 def inventory(
@@ -393,6 +397,6 @@ def inventory(
             "ansible_remote_tmp": "/root/.ansible/tmp",
         }
         hosts[name] = {**connection, "etcd_address": host.address, **details[name]}
-        if os.environ.get("DOCKER_HOST"):
-            hosts[name]["ansible_docker_extra_args"] = f"-H={os.environ['DOCKER_HOST']}"
+        if options := client_options():
+            hosts[name]["ansible_docker_extra_args"] = " ".join(options)
     return {"all": {"hosts": hosts, "vars": dict(shared)}}

@@ -22,7 +22,6 @@ from ..backend import BackendAbsent, BackendUnavailable
 from ..images import recipe
 from ..programs import COMMAND
 from .engine import CALL_SECONDS, connect, engine_address, patience, why_unreachable
-from .tunnel import Tunnel, tunnel_of_this_process
 
 BUDGET_SECONDS = 15.0
 """Total timeout of all requests on an idle machine."""
@@ -36,10 +35,6 @@ class Engine:
 
     client: docker.DockerClient
     cgroup_version: int
-    publishes_ports: bool
-    """Whether ports are published on 127.0.0.1, because container addresses are unreachable (rootless, or a VM)."""
-    tunnel: Tunnel | None = None
-    """The tunnel to a remote engine, which cannot mount local files."""
 
 
 def engine_for_clusters(image: str) -> Engine:
@@ -59,9 +54,8 @@ def engine_with(images: Sequence[str]) -> Engine:
 
 
 @functools.cache
-def _checked_engine(_process: int, _docker_host: str, images: tuple[str, ...]) -> Engine:
-    """Connects to the engine, and checks its images and disk. The first two arguments are only cache keys."""
-    require_local_engine()
+def _checked_engine(_process: int, docker_host: str, images: tuple[str, ...]) -> Engine:
+    """Connects to the engine, and checks its images and disk. The first argument is only a cache key."""
     deadline = time.monotonic() + patience(BUDGET_SECONDS)
     client = connect()
     try:
@@ -73,11 +67,10 @@ def _checked_engine(_process: int, _docker_host: str, images: tuple[str, ...]) -
             require_image(client, image)
     except (docker.errors.DockerException, requests.exceptions.RequestException) as error:
         raise BackendUnavailable(why_unreachable(error, engine_address())) from error
-    tunnel = tunnel_of_this_process()
-    if not tunnel:
+    if not docker_host.startswith(("ssh:", "tcp:")):
         require_disk(Path(info.get("DockerRootDir") or "/"), free_bytes)
     client.api.timeout = CALL_SECONDS
-    return Engine(client, int(info.get("CgroupVersion") or 1), _hides_containers(info), tunnel)
+    return Engine(client, int(info.get("CgroupVersion") or 1))
 
 
 def _set_timeout(client: docker.DockerClient, deadline: float) -> None:
@@ -95,17 +88,6 @@ def _how_to_get(image: str) -> str:
     if os.environ.get(recipe.OVERRIDE) == image:
         return f"pull or build it, or unset {recipe.OVERRIDE}"
     return f"run: {COMMAND} images build"
-
-
-def require_local_engine() -> None:
-    """Requires a local or SSH engine, because tests connect directly to the containers."""
-    address = os.environ.get("DOCKER_HOST", "")
-    host = address.partition("://")[2].rpartition("@")[2].partition(":")[0]
-    if address.startswith(("tcp://", "http")) and host not in ("127.0.0.1", "localhost"):
-        raise BackendUnavailable(
-            f"DOCKER_HOST={address} is an engine on another machine, whose containers are unreachable; use "
-            f"DOCKER_HOST=ssh://{host}"
-        )
 
 
 def free_bytes(folder: Path) -> int:
@@ -145,12 +127,6 @@ def require_connection_plugin() -> None:
 def require_client() -> None:
     if not shutil.which("docker"):
         raise BackendAbsent(
-            "the docker command is not on PATH, and Ansible's connection to containers needs it; install the "
-            "Docker client, or podman-docker"
+            "the docker command is not on PATH, and the connections to the containers need it; install the Docker "
+            "client, or podman-docker"
         )
-
-
-def _hides_containers(info: dict) -> bool:
-    """Returns whether container addresses are unreachable from this machine, judging by `docker info`."""
-    rootless = any("rootless" in option for option in info.get("SecurityOptions") or [])
-    return rootless or "Docker Desktop" in info.get("OperatingSystem", "")

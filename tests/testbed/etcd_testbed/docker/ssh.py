@@ -13,7 +13,7 @@ import shlex
 import shutil
 import subprocess
 import tempfile
-from collections.abc import Iterable
+from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
@@ -37,10 +37,10 @@ def is_here() -> bool:
     return all(map(shutil.which, ("ssh", "ssh-keygen")))
 
 
-def open_to(hosts: Iterable[ContainerHost], folder: Path, machine: str | None = None) -> dict[str, Any]:
-    """Creates a key in ``folder``, authorizes it on the hosts, and returns the connection variables.
+def open_to(hosts: Collection[ContainerHost], folder: Path) -> dict[str, dict[str, Any]]:
+    """Creates a key in ``folder``, authorizes it on the hosts, and returns each host's connection variables.
 
-    ``machine`` is an optional jump host: ``ssh://user@machine``. Raises EngineFailed.
+    Raises EngineFailed.
     """
     key = folder / KEY
     keygen = subprocess.run(
@@ -62,12 +62,17 @@ def open_to(hosts: Iterable[ContainerHost], folder: Path, machine: str | None = 
     # This directory may exceed the length limit of socket paths.
     sockets = folder / SOCKETS
     sockets.symlink_to(tempfile.mkdtemp(prefix="etcd-ssh-"))
+    return {host.name: _variables(host, key, sockets.resolve()) for host in hosts}
+
+
+def _variables(host: ContainerHost, key: Path, sockets: Path) -> dict[str, Any]:
     # testinfra supports neither a control path directory nor a fully qualified connection name.
-    options = {**OPTIONS, "ControlMaster": "auto", "ControlPersist": "60s", "ControlPath": f"{sockets.resolve()}/%C"}
-    if machine:
-        options["ProxyCommand"] = f"ssh -W %h:%p {machine}"
+    options = {**OPTIONS, "ControlMaster": "auto", "ControlPersist": "60s", "ControlPath": f"{sockets}/%C"}
+    if not host.has_route:
+        options["ProxyCommand"] = shlex.join(host.exec_command("/usr/sbin/sshd", "-i"))
     return {
         "ansible_connection": "ssh",
+        "ansible_host": host.address,
         "ansible_user": "root",
         "ansible_ssh_private_key_file": str(key),
         "ansible_ssh_common_args": " ".join(f"-o {shlex.quote(f'{name}={value}')}" for name, value in options.items()),

@@ -35,7 +35,7 @@ def main(arguments: Sequence[str]) -> int:
     try:
         args.run(args)
     except (BackendUnavailable, ImpossibleState, MemberExited, NotInTime, OSError, ReleaseMissing) as problem:
-        print(f"{COMMAND} lab: {str(problem).splitlines()[0]}", file=sys.stderr)
+        print(f"{COMMAND} lab: {problem}", file=sys.stderr)
         return 2
     return 0
 

@@ -1,25 +1,19 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An SSH tunnel to a remote Docker engine.
-
-Forwards the engine's socket and container ports on demand. The remote machine needs only Docker, and publishes no
-ports.
-"""
+"""An SSH tunnel to the socket of a remote Docker engine. Unlike the Docker SDK's own, it uses the `ssh` command."""
 
 from __future__ import annotations
 
 import functools
 import os
 import shutil
-import subprocess
 import tempfile
 from pathlib import Path
 from urllib.parse import urlsplit
 
 from .. import session, waiting
 from ..backend import BackendUnavailable
-from ..ports import PORTS
 
 SECONDS = 20
 ENGINE_SOCKET = "/var/run/docker.sock"
@@ -36,15 +30,13 @@ class Tunnel:
         url = urlsplit(address)
         folder = Path(tempfile.mkdtemp(prefix="engine-", dir=session.current().directory))
         self.socket = folder / "engine"
-        self._control = folder / "control"
-        self.destination = f"ssh://{url.netloc}"
         log = folder / "log"
         # There is no terminal for prompts.
         options = ("BatchMode=yes", "ExitOnForwardFailure=yes", f"ConnectTimeout={SECONDS}")
         ssh_pid = session.current().spawn(
             [
-                ssh, "-N", "-M", "-S", str(self._control), *(f"-o{option}" for option in options),
-                "-L", f"{self.socket}:{url.path or ENGINE_SOCKET}", self.destination,
+                ssh, "-N", "-S", "none", *(f"-o{option}" for option in options),
+                "-L", f"{self.socket}:{url.path or ENGINE_SOCKET}", f"ssh://{url.netloc}",
             ],
             dict(os.environ),
             log,
@@ -54,24 +46,9 @@ class Tunnel:
             if session.current().exit_code(ssh_pid) is not None:
                 output = log.read_text(errors="replace").strip().splitlines() or ["no output"]
                 raise BackendUnavailable(f"ssh cannot reach the Docker engine at {address}: {output[-1]}")
-            return None if self.socket.exists() and self._control.exists() else "no connection yet"
+            return None if self.socket.exists() else "no connection yet"
 
         waiting.until(f"SSH to {url.netloc}", check, SECONDS)
-
-    def port_of(self, address: str, port: int) -> int:
-        """Forwards a port on 127.0.0.1 to the remote address, and returns the local port."""
-        local_port = PORTS.take()
-        forward = ["-O", "forward", "-L", f"127.0.0.1:{local_port}:{address}:{port}"]
-        result = subprocess.run(
-            ["ssh", "-S", self._control, *forward, self.destination],
-            capture_output=True,
-            text=True,
-            timeout=SECONDS,
-            check=False,
-        )
-        if result.returncode:
-            raise BackendUnavailable(f"ssh cannot forward a port to {address}:{port}: {result.stderr.strip()}")
-        return local_port
 
 
 def tunnel_of_this_process() -> Tunnel | None:

@@ -40,7 +40,7 @@ OVERRIDE = "ETCD_TEST_IMAGE"
 class Image:
     """An image: `kind` is a Dockerfile stage, and `suite` the base Debian release.
 
-    It does not contain etcd, which is mounted into each host.
+    It does not contain etcd, which is copied into each host.
     """
 
     kind: str
