@@ -13,12 +13,7 @@
       changed_when: "'started' in start.stdout"
 
     - name: Wait until the member serves reads
-      ansible.builtin.command: etcdctl get health
-      register: read
-      until: read is succeeded
-      retries: 10
-      delay: 1
-      changed_when: false
+      ansible.builtin.import_tasks: ../shared/docker/wait.yml
 
 - name: Write the data that must survive the scenario
   hosts: initial[0]
@@ -45,9 +40,4 @@
   gather_facts: false
   tasks:
     - name: Wait until the member serves reads again
-      ansible.builtin.command: etcdctl get health
-      register: read
-      until: read is succeeded
-      retries: 10
-      delay: 1
-      changed_when: false
+      ansible.builtin.import_tasks: ../shared/docker/wait.yml

@@ -18,10 +18,19 @@
       run_once: true
       changed_when: true
 
+    - name: Inspect the container
+      ansible.builtin.set_fact:
+        container: "{{ lookup('ansible.builtin.pipe', inspect) | from_json | first }}"
+      vars:
+        inspect: docker container inspect {{ inventory_hostname | quote }}
+
+    - name: Show the log of a container that has exited
+      ansible.builtin.import_tasks: fail_with_log.yml
+      vars:
+        cause: The container exited with code {{ container.State.ExitCode }}; check its image and command
+      when: not container.State.Running
+
     - name: Remember the address of the container for the later steps
       ansible.builtin.set_fact:
         address: "{{ container.NetworkSettings.Networks.values() | map(attribute='IPAddress') | first }}"
         cacheable: true
-      vars:
-        inspect: docker container inspect {{ inventory_hostname | quote }}
-        container: "{{ lookup('ansible.builtin.pipe', inspect) | from_json | first }}"

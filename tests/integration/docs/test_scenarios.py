@@ -88,6 +88,24 @@ def test_failing_playbook_fails_the_run(engine, clone, added, original, step):
     assert containers_of(engine, clone) == []
 
 
+@pytest.mark.parametrize(
+    ("settings", "logged"),
+    [
+        ({"command": "sh -c 'echo $((6 * 7))-lines; exit 3'"}, "42-lines"),
+        ({"env": {"ETCD_HEARTBEAT_INTERVAL": "soon"}}, "soon"),
+    ],
+    ids=["container", "etcd"],
+)
+def test_a_failed_start_shows_the_log(engine, clone, added, settings, logged):
+    directory, config = added("default")
+    config["platforms"] = [config["platforms"][0] | settings]
+    (directory / "molecule.yml").write_text(yaml.safe_dump(config))
+    exit_code, output = shell([ACTIVATE, "molecule test -s added"], clone)
+    assert exit_code != 0, output
+    assert re.search(rf"^fatal.*{logged}", output, re.MULTILINE), output
+    assert containers_of(engine, clone) == []
+
+
 @pytest.mark.usefixtures("engine")
 @pytest.mark.parametrize(
     "driver",

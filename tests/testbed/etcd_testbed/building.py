@@ -52,7 +52,12 @@ def _start_voters(cluster: Cluster) -> list[Member]:
         member.start({"ETCD_NAME": member.name, **identity}, wait=False, strict_reconfig_check=strict)
         if member is voters[0] is not voters[-1]:
             member.wait_peer(SECONDS)
-    cluster.wait_healthy(SECONDS)
+    try:
+        cluster.wait_healthy(SECONDS)
+    finally:
+        # The wait ignores a member that has already exited, whose log has the cause.
+        for member in voters:
+            member.check_alive()
     waiting.until("every member to publish its name", lambda: _unnamed(cluster), SECONDS)
     return voters
 

@@ -199,7 +199,7 @@ class Member:
         """Waits until the peer port responds. Does not require a quorum."""
 
         def check() -> str | None:
-            self._check_alive()
+            self.check_alive()
             return None if self.own_list() else "no list of members"
 
         waiting.until(f"{self.name} to respond to its peers", check, timeout)
@@ -221,7 +221,7 @@ class Member:
 
         def check() -> str | None:
             nonlocal alone_since
-            self._check_alive()
+            self.check_alive()
             if self._cluster.has_quorum_around(self) is not False:
                 alone_since = None
                 return self.not_ready_because()
@@ -233,7 +233,7 @@ class Member:
 
     def not_ready_because(self) -> str | None:
         """Returns why the member is not ready, or ``None``. A voter must serve clients; a learner needs a leader."""
-        self._check_alive()
+        self.check_alive()
         try:
             status = self.gateway.status(timeout=HEALTH_SECONDS)
             if not status["leader"]:
@@ -252,7 +252,8 @@ class Member:
         self.ready_at = self.ready_at or time.monotonic()
         return None
 
-    def _check_alive(self) -> None:
+    def check_alive(self) -> None:
+        """Raises MemberExited if etcd is not running."""
         if not self.is_running:
             raise MemberExited(
                 f"{self.name} (etcd {self._cluster.version}) exited with code {self.exit_code}; last log "

@@ -292,6 +292,7 @@ class ContainerHost(Host):
     def wait_up(self) -> None:
         """Waits until the host accepts commands and, with systemd, has finished booting."""
         if self._setting.kind != "systemd":
+            self.run(["true"])
             self._require_running()
             return
         deadline = time.monotonic() + BOOT_SECONDS
@@ -302,7 +303,10 @@ class ContainerHost(Host):
             if state in ("running", "degraded"):
                 return
             if time.monotonic() > deadline:
-                raise EngineFailed(f"{self.name} has not booted within {BOOT_SECONDS} s; systemd reports: {state}")
+                raise EngineFailed(
+                    f"{self.name} has not booted within {BOOT_SECONDS} s; systemd reports: {state}. Last log "
+                    f"lines:\n{self._container_log(LOG_LINES)}"
+                )
             time.sleep(BOOT_POLL_SECONDS)
 
     def drop_peer_traffic_from(self, addresses: Collection[str]) -> None:
