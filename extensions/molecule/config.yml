@@ -28,8 +28,10 @@ provisioner:
       ${PYTHONPATH:-/dev/null}"
   config_options:
     defaults:
-      # require_hosts.py explains a run with --workers.
-      vars_plugins: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/vars_plugins
+      # require_hosts.py explains a run with --workers. etcd_testbed_hosts.py keeps all connections in the containers.
+      vars_plugins: "${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/vars_plugins:\
+        ${MOLECULE_PROJECT_DIRECTORY}/tests/testbed/etcd_testbed/molecule_driver/vars_plugins"
+      vars_plugins_enabled: host_group_vars,etcd_testbed_hosts
       # Otherwise a converge that matches no host would pass.
       host_pattern_mismatch: error
       interpreter_python: /usr/bin/python3

@@ -62,6 +62,8 @@ def write_scenario(project, names=NAMES, **options):
         "dependency": {"enabled": False},
         "driver": {"name": "molecule-etcd", "options": options},
         "platforms": [{"name": name} for name in names],
+        # The oldest Molecule must also override this.
+        "provisioner": {"name": "ansible", "inventory": {"group_vars": {"all": {"ansible_docker_host": "missing"}}}},
     }
     (directory / "molecule.yml").write_text(yaml.safe_dump(config))
     (directory / "converge.yml").write_text(CONVERGE)
@@ -87,7 +89,8 @@ def test_any_names_are_created_and_are_destroyed_with_an_invalid_configuration(e
 
 @pytest.mark.parametrize("activate", ["molecule"], ids=["newest"], indirect=True)
 @pytest.mark.parametrize("command", ["test", "destroy"])
-def test_workers_without_hosts_are_refused(engine, activate, project, command):
-    write_scenario(project, cluster={"size": 1})
+@pytest.mark.parametrize("names", [NAMES, []], ids=["platforms", "inventory"])
+def test_workers_without_hosts_are_refused(engine, activate, project, command, names):
+    write_scenario(project, names, cluster={"size": 1})
     exit_code, output = molecule(activate, project, f"molecule {command} --workers 2")
     assert (exit_code != 0, "--shared-state" in output, containers_of(engine, project)) == (True, True, []), output

@@ -285,7 +285,7 @@ def test_a_container_that_fails_to_start_shows_its_log(engine, scenario, monkeyp
     monkeypatch.setattr(backend, "is_local_network", lambda _network: has_route)
     made = scenario(1, kind=kind, cluster=cluster)
     try:
-        with pytest.raises(EngineFailed, match=r"(?s)code 3.*cannot boot"):
+        with pytest.raises((EngineFailed, MemberExited), match="cannot boot"):
             lab.create(made)
     finally:
         engine.images.remove(image.id)
@@ -334,7 +334,7 @@ def test_what_a_run_that_was_killed_left_goes_when_the_scenario_runs_again(engin
 
 def test_a_lab_that_cannot_be_made_leaves_nothing(engine, scenario):
     made = scenario(2, cluster={"size": 3})
-    with pytest.raises(WrongScenario, match="3 members, and only 2 platforms"):
+    with pytest.raises(WrongScenario, match="3 members, and only 2 hosts"):
         lab.create(made)
     assert (containers_of(engine, made), networks_of(engine, made)) == ([], [])
 
@@ -349,7 +349,8 @@ def test_a_lab_that_cannot_be_made_leaves_nothing(engine, scenario):
         ),
         (1, {"cluster": {"sise": 1}}, "driver.options.cluster.sise is unknown; use one of: auth, dead"),
         (3, {"cluster": {"unreachable": 1}}, "driver.options.cluster.unreachable must be a list"),
-        (3, {"cluster": {"unreachable": ["etcd4"]}}, "platforms: etcd1, etcd2, etcd3"),
+        (3, {"cluster": {"unreachable": ["etcd4"]}}, "hosts: etcd1, etcd2, etcd3"),
+        (32, {}, "at most 31"),
         (1, {"has_etcd": False, "cluster": {"size": 1}}, "remove driver.options.cluster"),
     ],
 )

@@ -45,6 +45,8 @@ def run(command: str) -> None:
     from .preflight import engine_for_labs
 
     if command == "create":
+        # The inventory of an earlier run would add its hosts to the scenario's.
+        lab.remove(lab.ephemeral_directory(os.environ))
         lab.create(lab.Scenario.from_environment(os.environ))
         if state_file := os.environ.get("MOLECULE_STATE_FILE"):
             molecule_config.replace_docker_driver(Path(state_file))

@@ -3,12 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Creates the hosts of a Molecule scenario in their initial state, and keeps them until its destroy step.
 
-A scenario lists its hosts as platforms, whose names are also those of the members. `driver.options.cluster` sets the
-initial state, with the arguments of :class:`etcd_testbed.Cluster`, and `unreachable`, the hosts that are powered off:
+The hosts are the scenario's platforms, or else those of its inventory. Their names are also those of the members.
+`driver.options.cluster` sets the initial state, with the arguments of :class:`etcd_testbed.Cluster`, and `unreachable`,
+the hosts that are powered off:
 
     driver:
       options:
-        cluster: {size: 3, dead: 1, tls: true}  # additional platforms are idle, unregistered hosts
+        cluster: {size: 3, dead: 1, tls: true}  # additional hosts are idle, unregistered hosts
         kind: systemd                           # hosts with systemd and SSH; with `cluster`, each has the unit etcd
         capabilities: [SYS_ADMIN]               # additional Linux capabilities
         version: "3.4"                          # etcd version; default: ETCD_LAB_VERSION, or the newest installed
@@ -20,7 +21,8 @@ initial state, with the arguments of :class:`etcd_testbed.Cluster`, and `unreach
 
 Molecule's driver `default` accepts no such options, so a scenario that uses it has them in `driver.testbed`.
 
-Variables for the playbooks are written to `lab.yml` in the scenario's inventory.
+Variables for the playbooks are written to `lab.yml` in the scenario's inventory. The driver's vars plugin keeps other
+parts of the inventory from overriding them.
 """
 
 from __future__ import annotations
@@ -30,6 +32,8 @@ import dataclasses
 import re
 import shlex
 import shutil
+import subprocess
+import sys
 import uuid
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -44,8 +48,8 @@ from ..cluster import Cluster
 from ..images import recipe
 from ..state import State
 from . import ssh
-from .backend import NAME, DockerBackend, Place
-from .engine import client_options
+from .backend import MAX_ADDRESSES, NAME, DockerBackend, Place
+from .engine import client_options, one_line
 from .host import CLIENT_PORT, PYTHON, ContainerHost, hostname_of
 from .molecule_config import LOGIN_SCRIPT, options_of
 from .ownership import LAB, lab_labels, project_folder, remove_labelled
@@ -57,6 +61,9 @@ MOLECULE_OPTIONS = frozenset({"login_cmd_template", "managed"})
 """The keys of `driver.options` that Molecule itself reads."""
 DATA_PREFIX = "before/"
 DATA_KEYS = 10
+INVENTORY_SECONDS = 120
+CONTROLLER = ("localhost", "127.0.0.1", "::1")
+"""The names that Ansible takes for the controller."""
 DNS_NAME = re.compile(r"[a-z0-9]+([.-][a-z0-9]+)*", re.IGNORECASE)
 
 
@@ -95,7 +102,7 @@ class Scenario:
         return cls(
             name=_molecule_variable(variables, "MOLECULE_SCENARIO_NAME"),
             directory=ephemeral_directory(variables),
-            hosts=tuple(platform["name"] for platform in molecule.get("platforms") or ()),
+            hosts=tuple(platform["name"] for platform in molecule.get("platforms") or ()) or inventory_hosts(variables),
             cluster=options.get("cluster") or {},
             kind=options.get("kind", "node"),
             version=options.get("version") or variables.get(releases.CHOICE_FOR_SCENARIOS) or None,
@@ -117,10 +124,18 @@ class Scenario:
         if self.cluster and not self.has_etcd:
             raise WrongScenario(f"{section}.has_etcd is false; remove {section}.cluster")
         if not self.hosts:
-            raise WrongScenario("the scenario has no platforms; list one for each host")
+            raise WrongScenario(
+                "the scenario has no hosts; add --inventory=FILE to ansible.executor.args.ansible_playbook, or list "
+                "platforms"
+            )
+        if len(self.hosts) >= MAX_ADDRESSES:
+            raise WrongScenario(
+                f"the scenario has {len(self.hosts)} hosts, and each would get a container; list at most "
+                f"{MAX_ADDRESSES - 1}"
+            )
         unreachable: object = self.cluster.get("unreachable", [])
         if not isinstance(unreachable, list) or any(name not in self.hosts for name in unreachable):
-            raise WrongScenario(f"{section}.cluster.unreachable must be a list of platforms: {', '.join(self.hosts)}")
+            raise WrongScenario(f"{section}.cluster.unreachable must be a list of hosts: {', '.join(self.hosts)}")
         return self
 
     @property
@@ -141,6 +156,23 @@ class Scenario:
     @property
     def inventory(self) -> Path:
         return _inventory_in(self.directory)
+
+
+def inventory_hosts(variables: Mapping[str, str]) -> tuple[str, ...]:
+    """Returns the hosts of the inventory that the driver has put in ANSIBLE_INVENTORY, in Ansible's order."""
+    listing = subprocess.run(
+        [sys.executable, "-m", "ansible", "adhoc", "all", "--list-hosts"],
+        env={**variables, "ANSIBLE_VERBOSITY": "0", "ANSIBLE_NOCOLOR": "1"},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        timeout=INVENTORY_SECONDS,
+        check=False,
+    )
+    if listing.returncode:
+        raise WrongScenario(f"cannot list the hosts of the inventory; correct it: {one_line(listing.stderr)}")
+    names = map(str.strip, listing.stdout.splitlines()[1:])
+    return tuple(name for name in names if name not in CONTROLLER)
 
 
 def ephemeral_directory(variables: Mapping[str, str]) -> Path:
@@ -207,7 +239,7 @@ def create(scenario: Scenario) -> None:
                 version=scenario.version,
                 backend=make_backend,
             )
-            _require_platforms(scenario, cluster.state)
+            _require_hosts(scenario, cluster.state)
             cluster.start()
             lab_inventory = finish(scenario, cluster, backends[0])
         else:
@@ -239,10 +271,10 @@ def _require_route_for_writer(scenario: Scenario, backend: DockerBackend) -> Non
         )
 
 
-def _require_platforms(scenario: Scenario, state: State) -> None:
+def _require_hosts(scenario: Scenario, state: State) -> None:
     members = state.voters + state.learners + state.unstarted_learners
     if members > len(scenario.hosts):
-        raise WrongScenario(f"the cluster has {members} members, and only {len(scenario.hosts)} platforms are named")
+        raise WrongScenario(f"the cluster has {members} members, and only {len(scenario.hosts)} hosts are named")
 
 
 def _power_off(scenario: Scenario, backend: DockerBackend, described: Mapping[str, Any]) -> None:
@@ -253,7 +285,7 @@ def _power_off(scenario: Scenario, backend: DockerBackend, described: Mapping[st
 
 
 def _write_login_script(scenario: Scenario, backend: DockerBackend) -> None:
-    """Writes the script that `molecule login` runs with the name of a platform, which Molecule splits into words."""
+    """Writes the script that `molecule login` runs with the name of a host, which Molecule splits into words."""
     cases = [
         f"{shlex.quote(name)}) exec docker exec --interactive --tty {host.container_name} bash ;;\n"
         for name, host in backend.hosts.items()

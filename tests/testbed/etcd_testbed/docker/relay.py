@@ -62,7 +62,7 @@ class Relay:
 
 async def _multiplexer_of(process: asyncio.subprocess.Process) -> multiplexer.Multiplexer:
     """Waits until the other end is ready. Raises EngineFailed."""
-    assert process.stdin and process.stdout and process.stderr  # noqa: PT018, S101 - all three are pipes
+    assert process.stdin and process.stdout and process.stderr  # noqa: PT018 - all three are pipes
     with contextlib.suppress(TimeoutError):
         if await asyncio.wait_for(process.stdout.readline(), CALL_SECONDS) == multiplexer.READY:
             return multiplexer.Multiplexer(process.stdout, process.stdin.write)

@@ -17,13 +17,29 @@ from molecule.driver.delegated import Delegated
 from molecule.util import sysexit_with_message
 
 from ..docker.molecule_config import LOGIN_SCRIPT
+from .provisioner import Provisioner
 
 
 class Driver(Delegated):
     def __init__(self, config: Config) -> None:
         super().__init__(config)
         # Molecule accepts a third-party driver only if its name starts with `molecule-` or `custom-`.
-        self.name = "molecule-etcd"
+        self._name = "molecule-etcd"
+
+    @property
+    def name(self) -> str:
+        return self._name
+
+    @name.setter
+    def name(self, value: str) -> None:
+        """Installs the provisioner. Molecule constructs every driver, but sets the name only of the selected one."""
+        self._name = value
+        self._config.provisioner = Provisioner(self._config)
+
+    @property
+    def testinfra_options(self) -> dict[str, str]:
+        # testinfra's option takes only one source, so it gets the inventory from the environment instead.
+        return {"connection": "ansible"}
 
     @property
     def login_cmd_template(self) -> str:
@@ -39,17 +55,6 @@ class Driver(Delegated):
             return super().login_options(instance_name)
         # Older versions of Molecule would fail on a file that this driver does not write.
         return {"instance": shlex.quote(instance_name)}
-
-    def ansible_connection_options(self, instance_name: str) -> dict[str, str]:
-        """Returns the default options. Every step calls this, so it also ends a run without `create` and `destroy`."""
-        has_workers = self._config.command_args.get("workers", 1) > 1
-        if has_workers and not self._config.shared_state:
-            sysexit_with_message(
-                "with --workers, Molecule neither creates nor destroys the hosts of a scenario; omit it, or add "
-                "--shared-state to use the hosts of the scenario default",
-                code=1,
-            )
-        return super().ansible_connection_options(instance_name)
 
     def schema_file(self) -> str:
         return str(Path(__file__).with_name("schema.json"))

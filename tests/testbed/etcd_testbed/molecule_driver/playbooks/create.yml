@@ -1,8 +1,11 @@
 ---
 - name: Create the hosts and the initial cluster
   hosts: localhost
-  connection: local
   gather_facts: false
+  # Unlike keywords, variables override the scenario's inventory.
+  vars:
+    ansible_connection: local
+    ansible_become: false
   tasks:
     - name: Start all members at once
       ansible.builtin.command:

@@ -1,8 +1,11 @@
 ---
 - name: Remove the scenario's hosts, including leftovers of a crashed run
   hosts: localhost
-  connection: local
   gather_facts: false
+  # Unlike keywords, variables override the scenario's inventory.
+  vars:
+    ansible_connection: local
+    ansible_become: false
   tasks:
     - name: Remove the containers and the network
       ansible.builtin.command:
