@@ -55,6 +55,7 @@ INTEGRATION = {
     "ecosystem": ("ansible_core", "eda", "execution_environment", "monitoring"),
     "oldest-core": ("every_playbook",),
     "docs": ("demo", "docs"),
+    "ci-jobs": ("ci_jobs",),
 }
 """The paths in tests/integration, by the part of `make test-all` that runs them."""
 
@@ -153,6 +154,7 @@ TIERS = {
         _integration("robustness"),
         _integration("life-cycles", "ARGS=-n 0", optional=True),
         _integration("docs", ONE_RELEASE, "IMAGES="),
+        _integration("ci-jobs", ONE_RELEASE, "ARGS=-n 0", optional=True),
         Step("molecule", ("molecule", "SCENARIO=--sample"), optional=True),
         Step(
             "kills",

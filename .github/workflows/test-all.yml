@@ -44,6 +44,7 @@ jobs:
           - ecosystem
           - oldest-core
           - docs
+          - ci-jobs
           - targets
           - molecule
           - kills

@@ -17,6 +17,7 @@ from tests.support.documentation import errors_of_result
 
 HERE = Path(__file__).parent
 NOT_QUICK = (
+    "ci_jobs",
     "demo",
     "docs",
     "every_playbook",

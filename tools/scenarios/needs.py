@@ -60,7 +60,7 @@ def missing_releases(scenario: Scenario) -> Iterator[Need]:
 
 
 def _is_installed(version: str) -> bool:
-    """Whether the hosts can mount this version. Any patch release satisfies a minor version."""
+    """Whether the hosts can get this version. Any patch release satisfies a minor version."""
     try:
         releases.find(version)
     except releases.ReleaseMissing:

@@ -10,6 +10,8 @@ import pytest
 
 from etcd_testbed.session import current
 from tests.integration.docs.member_site import Site
+from tests.integration.docs.molecule_shell import activate, shell
+from tests.integration.docs.readme import SCENARIO
 from tools.bare_machine import checkout
 
 
@@ -20,6 +22,15 @@ def clone(tmp_path: Path) -> Path:
     checkout.store(repository)
     subprocess.run(["git", "clone", "--quiet", str(repository), str(clone)], check=True)
     return clone
+
+
+@pytest.fixture(scope="module")
+def readme_packages(tmp_path_factory):
+    """A virtual environment with only the packages that the README names."""
+    venv = tmp_path_factory.mktemp("readme-packages") / "venv"
+    exit_code, output = shell(["python3 -m venv venv", activate(venv), SCENARIO[0]], venv.parent)
+    assert exit_code == 0, output
+    return venv
 
 
 @pytest.fixture

@@ -18,8 +18,11 @@ from tools.scenarios.docker_driver import SUFFIX, suffix_of
 SECONDS = 1500
 
 
-def shell(lines, directory, **variables):
-    """Runs the lines in one shell that knows nothing of this test run. Returns its exit code and output."""
+def shell(lines, directory, prefix=(), **variables):
+    """Runs the lines in one shell that knows nothing of this test run. Returns its exit code and output.
+
+    `prefix` is a command that runs the shell.
+    """
     environment = {
         name: value
         for name, value in os.environ.items()
@@ -36,7 +39,7 @@ def shell(lines, directory, **variables):
         **variables,
     }
     done = subprocess.run(
-        ["sh", "-ec", "\n".join(lines)],
+        [*prefix, "sh", "-ec", "\n".join(lines)],
         cwd=directory,
         env=environment,
         stdin=subprocess.DEVNULL,
@@ -47,6 +50,10 @@ def shell(lines, directory, **variables):
         check=False,
     )
     return done.returncode, done.stdout
+
+
+def activate(venv):
+    return f". {shlex.quote(str(venv / 'bin/activate'))}"
 
 
 def containers_of(engine, project):

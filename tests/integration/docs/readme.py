@@ -14,7 +14,7 @@ MEMBERS_GUIDE = README.parent / "docs/guides/etcd-member.md"
 INLINE_COMMAND = re.compile(r"`((?:make|ansible-[a-z]+|molecule|python3?) [^`]+)`")
 DEPLOY = "ansible-playbook -i hosts.yml quorum.etcd.deploy"
 SCENARIO = (
-    "pip install ansible-core molecule 'molecule-plugins[docker]' etcd3 pytest-testinfra",
+    "pip install ansible-core molecule 'molecule-plugins[docker]' etcd3 paramiko pytest-testinfra",
     "molecule test",
     "molecule test -s dead_member",
 )

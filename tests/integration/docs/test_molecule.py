@@ -23,28 +23,15 @@ import yaml
 from etcd_testbed import waiting
 from etcd_testbed.backend import BackendAbsent
 from etcd_testbed.docker import lab, ssh
-from tests.integration.docs.molecule_shell import SECONDS, containers_of, login, shell
+from tests.integration.docs.molecule_shell import SECONDS, activate, containers_of, login, shell
 from tests.integration.docs.readme import README, SCENARIO, commands, files
 from tests.support.commands import printed_by
 
 GUIDE = README.parent / "docs/guides/test-playbooks.md"
-INSTALL, DEFAULT, NAMED = SCENARIO
+_, DEFAULT, NAMED = SCENARIO
 FETCH_TASK = r"^(?:TASK \[Fetch|Fetching) (.*)"
 
 pytestmark = pytest.mark.timeout(2 * SECONDS)
-
-
-@pytest.fixture(scope="module")
-def five_packages(tmp_path_factory):
-    """A virtual environment with only the packages that the README names."""
-    venv = tmp_path_factory.mktemp("five-packages") / "venv"
-    exit_code, output = shell(["python3 -m venv venv", activate(venv), INSTALL], venv.parent)
-    assert exit_code == 0, output
-    return venv
-
-
-def activate(venv):
-    return f". {shlex.quote(str(venv / 'bin/activate'))}"
 
 
 def contents(*directories):
@@ -57,18 +44,18 @@ def contents(*directories):
     }
 
 
-def test_readme_scenarios_with_five_packages(engine, clone, five_packages, tmp_path):
+def test_readme_scenarios_with_only_its_packages(engine, clone, readme_packages, tmp_path):
     assert "".join(f"    {line}\n" for line in SCENARIO) in README.read_text()
     # Like an unpacked archive, in a path with a space.
     checkout = clone.rename(tmp_path / "my checkout")
     shutil.rmtree(checkout / ".git")
     cache, packages = tmp_path / "cache", checkout / ".cache/packages"
     variables = {"QUORUM_ETCD_CACHE": str(cache), "ETCD_LAB_VERSION": "3.5.16"}
-    freeze = [activate(five_packages), "pip freeze --all"]
-    untouched = (five_packages, tmp_path / "ansible/collections", Path.home() / ".ansible/collections")
+    freeze = [activate(readme_packages), "pip freeze --all"]
+    untouched = (readme_packages, tmp_path / "ansible/collections", Path.home() / ".ansible/collections")
     before = shell(freeze, checkout), contents(*untouched)
 
-    exit_code, output = shell([activate(five_packages), DEFAULT], checkout, **variables, ETCD_TEST_ETCD="")
+    exit_code, output = shell([activate(readme_packages), DEFAULT], checkout, **variables, ETCD_TEST_ETCD="")
     assert exit_code == 0, output
     assert re.search(r"test_default\.py \.+ ", output), output
     announced = "\n".join(re.findall(FETCH_TASK, output, re.MULTILINE))
@@ -77,7 +64,7 @@ def test_readme_scenarios_with_five_packages(engine, clone, five_packages, tmp_p
     assert [path.name for path in cache.glob("etcd/3.*")] == re.findall(r"etcd (3\.5\.16)", announced)
     fetched = contents(cache / "etcd", packages)
 
-    exit_code, output = shell([activate(five_packages), NAMED], checkout, **variables, PIP_NO_INDEX="1")
+    exit_code, output = shell([activate(readme_packages), NAMED], checkout, **variables, PIP_NO_INDEX="1")
     assert exit_code == 0, output
     assert re.search(r"test_dead_member\.py \.+ ", output), output
     assert re.findall(FETCH_TASK, output, re.MULTILINE) == []
@@ -115,7 +102,7 @@ def podman(tmp_path):
         subprocess.run([*command, "rmi", "--all", "--force"], check=True)
 
 
-def test_readme_scenarios_on_podman(clone, five_packages, podman, tmp_path):
+def test_readme_scenarios_on_podman(clone, readme_packages, podman, tmp_path):
     """The first runs with Docker's client, and the second with a `docker` like that of the package podman-docker."""
     address, command = podman
     wrapper = tmp_path / "programs/docker"
@@ -123,21 +110,21 @@ def test_readme_scenarios_on_podman(clone, five_packages, podman, tmp_path):
     wrapper.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n')
     wrapper.chmod(0o755)
     for lines, tests in (([DEFAULT], "default"), ([f'PATH="{wrapper.parent}:$PATH"', NAMED], "dead_member")):
-        exit_code, output = shell([activate(five_packages), *lines], clone, DOCKER_HOST=address)
+        exit_code, output = shell([activate(readme_packages), *lines], clone, DOCKER_HOST=address)
         assert exit_code == 0, output
         assert re.search(rf"test_{tests}\.py \.+ ", output), output
         assert subprocess.check_output([*command, "ps", "--all", "--quiet"]) == b""
 
 
 @pytest.mark.parametrize("options", ["--workers 2 -s default -s add_to_single", "--shared-state -s dead_member"])
-def test_a_way_to_run_several_scenarios_that_cannot_work_names_make(engine, clone, five_packages, options):
-    exit_code, output = shell([activate(five_packages), f"{DEFAULT} {options}"], clone)
+def test_a_way_to_run_several_scenarios_that_cannot_work_names_make(engine, clone, readme_packages, options):
+    exit_code, output = shell([activate(readme_packages), f"{DEFAULT} {options}"], clone)
     assert (exit_code != 0, "make molecule" in output, "undefined" in output) == (True, True, False), output
     assert containers_of(engine, clone) == []
 
 
-def test_several_scenarios_run_in_turn(engine, clone, five_packages):
-    exit_code, output = shell([activate(five_packages), f"{DEFAULT} -s 'remove_last*' -s default"], clone)
+def test_several_scenarios_run_in_turn(engine, clone, readme_packages):
+    exit_code, output = shell([activate(readme_packages), f"{DEFAULT} -s 'remove_last*' -s default"], clone)
     assert exit_code == 0, output
     assert len(re.findall(r"test_(?:remove_last_is_refused|default)\.py \.+ ", output)) == 2, output
     assert containers_of(engine, clone) == []
@@ -154,33 +141,33 @@ def failure_before_any_download(clone, venv, command=DEFAULT, **variables):
     return output
 
 
-def test_missing_engine_is_reported_once(clone, five_packages, tmp_path):
-    output = failure_before_any_download(clone, five_packages, DOCKER_HOST=f"unix://{tmp_path}/missing.sock")
+def test_missing_engine_is_reported_once(clone, readme_packages, tmp_path):
+    output = failure_before_any_download(clone, readme_packages, DOCKER_HOST=f"unix://{tmp_path}/missing.sock")
     (error,) = re.findall(r"^(?:ERROR|CRITICAL|fatal).*Docker.*", output, re.MULTILINE)
     assert "daemon" in error
 
 
 @pytest.mark.usefixtures("engine")
-def test_missing_client_is_reported_once(clone, five_packages, tmp_path):
+def test_missing_client_is_reported_once(clone, readme_packages, tmp_path):
     programs = tmp_path / "programs"
     programs.mkdir()
     for program in Path("/usr/bin").iterdir():
         if program.name != "docker":
             (programs / program.name).symlink_to(program)
-    on_testbed = failure_before_any_download(clone, five_packages, f"{DEFAULT} -s add_to_single", PATH=str(programs))
+    on_testbed = failure_before_any_download(clone, readme_packages, f"{DEFAULT} -s add_to_single", PATH=str(programs))
     # The Docker driver's destroy step comes first, and fetches its collections.
-    exit_code, on_docker_driver = shell([activate(five_packages), DEFAULT], clone, PATH=str(programs))
+    exit_code, on_docker_driver = shell([activate(readme_packages), DEFAULT], clone, PATH=str(programs))
     assert exit_code != 0
     for output in (on_testbed, on_docker_driver):
         (error,) = re.findall(r"^fatal.*", output, re.MULTILINE)
         assert "PATH" in error
 
 
-def test_login_in_a_fresh_clone(engine, clone, five_packages):
+def test_login_in_a_fresh_clone(engine, clone, readme_packages):
     try:
-        exit_code, output = shell([activate(five_packages), login("default", "default-etcd2")], clone)
+        exit_code, output = shell([activate(readme_packages), login("default", "default-etcd2")], clone)
     finally:
-        destroyed, destroy_output = shell([activate(five_packages), "molecule destroy"], clone)
+        destroyed, destroy_output = shell([activate(readme_packages), "molecule destroy"], clone)
     assert exit_code == 0, output
     assert "shell on default-etcd2" in output
     assert destroyed == 0, destroy_output
