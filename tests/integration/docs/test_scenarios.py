@@ -91,7 +91,7 @@ def test_failing_playbook_fails_the_run(engine, clone, added, original, step):
 @pytest.mark.parametrize(
     ("settings", "logged"),
     [
-        ({"command": "sh -c 'echo $((6 * 7))-lines; exit 3'"}, "42-lines"),
+        ({"command": "ls /missing"}, "No such file"),
         ({"env": {"ETCD_HEARTBEAT_INTERVAL": "soon"}}, "soon"),
     ],
     ids=["container", "etcd"],

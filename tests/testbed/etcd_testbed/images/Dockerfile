@@ -2,7 +2,7 @@
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# Hosts for the tests, without etcd: the release that a test asks for is mounted into them. Built by the program beside
+# Hosts for the tests, without etcd: the release that a test asks for is copied into them. Built by the program beside
 # this file, which chooses BASE.
 # No pip and no HTTPS in here: a build must work behind a gateway whose certificate only the machine itself trusts.
 ARG BASE
