@@ -4,7 +4,7 @@
   quorum.etcd.etcd_member:
     name: "{{ inventory_hostname }}"
     peer_urls: "{{ [etcd_peer_url] }}"
-    data_dir: "{{ etcd_data_dir | default(etcd_host_environment.ETCD_DATA_DIR) }}"
+    data_dir: "{{ etcd_data_dir }}"
   register: registered
 
 - name: Start etcd with the settings that etcd_member returned

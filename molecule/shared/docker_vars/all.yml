@@ -3,6 +3,7 @@
 etcd_peer_url: http://{{ ansible_facts.address }}:2380
 # Not named etcd_client_url, because the shared tests would read that, and testinfra does not evaluate templates.
 etcd_endpoint: http://{{ ansible_facts.address }}:2379
+etcd_data_dir: /var/lib/etcd/test
 
 # The connection options of the modules.
 etcd_connection:
@@ -12,7 +13,7 @@ etcdctl_environment: {}
 
 # The settings that belong to a host. For a join, etcd_member returns the others.
 etcd_host_environment:
-  ETCD_DATA_DIR: /var/lib/etcd/test
+  ETCD_DATA_DIR: "{{ etcd_data_dir }}"
   ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
   ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
   ETCD_INITIAL_ADVERTISE_PEER_URLS: "{{ etcd_peer_url }}"

@@ -91,6 +91,7 @@ def write_project(project, port):
     hosts = {"etcd3": address | {"ansible_connection": "ssh"}, "etcd1": None, "etcd2": None}
     write(project / "inventory/hosts.yml", {"etcd": {"hosts": hosts}, "web": {"hosts": {"web1": address}}})
     shared = {
+        "ansible_become": True,
         "ansible_ssh_host": "127.0.0.1",
         "ansible_ssh_port": port,
         "ansible_ssh_args": f"-o ProxyJump=127.0.0.1:{port}",

@@ -16,7 +16,7 @@ SUDO_PASSWORD = "correct-horse-battery"
 # It occurs in the name of every backup.
 ROOT_PASSWORD = str(datetime.now(timezone.utc).year)
 ACCOUNT = (
-    "apt-get update --quiet && apt-get install --yes sudo && useradd --create-home --groups sudo deployer && "
+    "useradd --create-home --groups sudo deployer && "
     f"echo deployer:{SUDO_PASSWORD} | chpasswd && cp -r /root/.ssh ~deployer && chown -R deployer ~deployer"
 )
 JOURNAL = "journalctl --identifier=ansible-quorum.etcd --output=cat"

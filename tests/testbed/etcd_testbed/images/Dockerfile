@@ -9,9 +9,9 @@ ARG BASE
 FROM ${BASE} AS plain
 
 # python3 in full: Ansible's module wrapper does not run on python3-minimal. procps and iproute2 are what testinfra looks with,
-# iptables is what cuts a member off.
+# iptables is what cuts a member off. testinfra calls sudo, even as root, if the inventory has ansible_become.
 RUN apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends python3 iproute2 iptables procps \
+ && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends python3 iproute2 iptables procps sudo \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
 
 COPY etcd-start etcd-stop /usr/local/bin/
