@@ -845,8 +845,58 @@ releases:
     release_date: '2027-01-09'
   1.1.0:
     changes:
+      breaking_changes:
+      - A repeated removal is no longer refused just because another member is down.
+        Remove ``member_may_remain`` from ``accept`` and ``etcd_cluster_accept`` if
+        you added it for that, because it also hides a removal that misses its member.
+      - 'In a scenario on the Molecule driver, the inventory no longer overrides a
+        host''s connection variables, such as ``ansible_host`` and ``ansible_user``,
+        or the driver''s ``etcd_*`` variables. Set them in the play instead. A host
+        that is not among the ``platforms`` is unreachable, so that no scenario reaches
+        a real machine: add it there.'
+      - '``etcd_member`` now knows the name of a member that it has registered, before
+        its first start. If a task removes such a member by ``peer_urls``, give it
+        that ``name`` or none. Register each new member under a name of its own.'
+      bugfixes:
+      - Molecule driver, main scenarios - show the log of a container or member that
+        fails to start.
+      - The next step for a running member that lags, has an alarm or is a learner
+        is no longer to start it or to check its log.
+      - The next step of a module omits a task of ``etcd_member``, ``etcd_alarm``,
+        ``etcd_defrag`` or ``etcd_downgrade`` that would be refused, and says what
+        resolves that refusal.
+      - etcd_alarm - disarm an accepted ``CORRUPT`` alarm in a full cluster, instead
+        of refusing with ``member_unhealthy``.
+      - etcd_alarm - the advised removal of a corrupt member is no longer refused
+        if the alarm was raised for other members.
+      - etcd_member - advise a restart instead of a check of the network if etcd has
+        working connections marked as inactive.
+      - etcd_member - promote a learner while voting members have the ``NOSPACE``
+        alarm, as ``etcd_alarm`` advises for a full cluster. Each module used to refer
+        to the other.
+      - etcd_member, remove, replace - a repeated removal is no longer refused because
+        another member is down, if it has an ID, or a name or peer URL of the same
+        form as that member's.
+      minor_changes:
+      - Molecule driver - create a container for each host of an ordinary inventory,
+        if the scenario has no ``platforms``.
+      - Molecule driver, main scenarios - work with a mounted socket, a TCP port or
+        ``ssh://``, where the engine sees none of the client's files and the client
+        has no route to the containers.
+      - etcd_member - a promotion confirms the connections to the learner from its
+        heartbeats, usually in two seconds instead of five to ten.
+      - etcd_member - add the options ``data_dir`` and ``wal_dir``, which refuse lost,
+        old and foreign data at once, and return ``needs_start``.
+      - etcd_member - the name selects a member that this collection has registered,
+        even before its first start. A lease without keys records it.
       release_summary: A safe join with ``etcd_member`` is register, start and promote,
         and an interrupted membership play can be run again.
+      security_fixes:
+      - Molecule driver, scenarios - the inventory's ``ansible_host``, its other connection
+        variables and its ``etcd_connection`` no longer send a scenario to a real
+        machine. A host without a container is unreachable.
     fragments:
     - 1.1.0.yml
+    - module-advice.yml
+    - molecule-engine.yml
     release_date: '2027-01-10'

@@ -32,7 +32,7 @@ BASELINE_SECONDS = 3.0
 MEDIAN_GAP_SECONDS = 0.15
 ELECTION_SECONDS = 1.0
 STALLED_START_SECONDS = 7.0
-MAX_ATTEMPTS = 10
+"""etcd often loses a new member's first proposal, whatever has added the member, and retries it after this time."""
 
 
 @dataclass(frozen=True)
@@ -60,6 +60,11 @@ class Sample:
     report: Report
     seconds: float
     tasks: Sequence[TaskEnded]
+
+    @property
+    def stalls(self) -> tuple[bool, ...]:
+        """Whether each start of etcd has stalled."""
+        return tuple(task.seconds >= STALLED_START_SECONDS for task in self.tasks if task.name.startswith("Start etcd"))
 
 
 def _dead_member(cluster: Cluster) -> Member:
@@ -104,21 +109,7 @@ def _samples(rounds: int, versions: Sequence[str]) -> Iterator[Sample]:
         for release in versions:
             for change in CHANGES:
                 for operator in change.operators:
-                    yield _undisturbed(release, change, operator)
-
-
-def _undisturbed(release: str, change: Change, operator: Operator) -> Sample:
-    """Repeats a run in which etcd has lost a learner's first proposal, which it retries after 7 s.
-
-    That happens at random with every operator, and would decide the median.
-    """
-    for _ in range(MAX_ATTEMPTS - 1):
-        sample = _once(release, change, operator)
-        starts = [task.seconds for task in sample.tasks if task.name.startswith("Start etcd")]
-        has_failures = sample.report.lost or sample.report.failed
-        if not operator.is_careful or has_failures or max(starts, default=0) < STALLED_START_SECONDS:
-            return sample
-    return _once(release, change, operator)
+                    yield _once(release, change, operator)
 
 
 def _once(release: str, change: Change, operator: Operator) -> Sample:
@@ -183,7 +174,7 @@ def reports_for(samples: Sequence[Sample], release: str, change: str, operator: 
 
 def _print_table(samples: Sequence[Sample]) -> None:
     print(f"\n{'':44}{'playbook, s':^22}{'longest pause, ms':^22}")
-    print(f"{'':44}" + f"{'median':>8}{'min':>7}{'max':>7}" * 2 + f"{'failed':>8}")
+    print(f"{'':44}" + f"{'median':>8}{'min':>7}{'max':>7}" * 2 + f"{'failed':>8}{'stalls':>8}")
     for release in dict.fromkeys(sample.release for sample in samples):
         print(f"\netcd {release}")
         for change in CHANGES:
@@ -196,10 +187,22 @@ def _row(samples: Sequence[Sample]) -> str:
     times = [sample.seconds for sample in samples]
     gaps = [sample.report.longest_gap * 1000 for sample in samples]
     failed = statistics.median(sample.report.failed for sample in samples)
+    stalls = sum(any(sample.stalls) for sample in samples)
     return (
         f"{statistics.median(times):8.2f}{min(times):7.2f}{max(times):7.2f}"
-        f"{statistics.median(gaps):8.0f}{min(gaps):7.0f}{max(gaps):7.0f}{failed:8.0f}"
+        f"{statistics.median(gaps):8.0f}{min(gaps):7.0f}{max(gaps):7.0f}{failed:8.0f}{stalls:8}"
     )
+
+
+def comparable_times(ours: Sequence[Sample], theirs: Sequence[Sample]) -> tuple[list[float], list[float]]:
+    """Returns the times of both sides' runs with the same stalls, which are random and would decide a median.
+
+    It takes the most frequent stalls that both sides have, or all runs if they have none in common.
+    """
+    shared = {sample.stalls for sample in ours} & {sample.stalls for sample in theirs}
+    frequent = statistics.multimode(sample.stalls for sample in (*ours, *theirs) if sample.stalls in shared)[:1]
+    first, second = ([one.seconds for one in side if not frequent or one.stalls in frequent] for side in (ours, theirs))
+    return first, second
 
 
 def _time_targets(samples: Sequence[Sample]) -> Iterator[Target]:
@@ -207,13 +210,10 @@ def _time_targets(samples: Sequence[Sample]) -> Iterator[Target]:
         for change in CHANGES:
             if change.time_ratio is None:
                 continue
-            ours, theirs = (
-                statistics.median(
-                    sample.seconds for sample in samples_for(samples, release, change.name, operator.name)
-                )
-                for operator in (MODULE, CAREFUL_ETCDCTL)
-            )
-            yield Target(f"{change.name} on {release}, relative to etcdctl", change.time_ratio, ours / theirs, "times")
+            sides = (samples_for(samples, release, change.name, one.name) for one in (MODULE, CAREFUL_ETCDCTL))
+            ours, theirs = map(statistics.median, comparable_times(*sides))
+            name = f"{change.name} on {release}, {ours:.1f} s against {theirs:.1f} s with the same stalls"
+            yield Target(name, change.time_ratio, ours / theirs, "times")
 
 
 def _availability_targets(samples: Sequence[Sample]) -> list[Target]:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The benchmark `backups` selects its rows, and judges what it has measured."""
+"""The benchmarks select their rows, and judge what they have measured."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from unittest import mock
 
 import pytest
 
-from tests.support.ansible_playbook import COLLECTIONS, INSTALLED
-from tools.benchmarks import backup_rows, backups, baseline, growth, restore_kinds, undo
+from tests.support.ansible_playbook import COLLECTIONS, INSTALLED, TaskEnded
+from tools.benchmarks import availability, backup_rows, backups, baseline, growth, restore_kinds, undo
 from tools.benchmarks.timing import Timing
 
 ROW = undo.Row("row", "the row", undo.Accident.restore_keys, 1.5)
@@ -70,3 +70,17 @@ def test_a_baseline_and_the_checkout_take_turns_in_going_first() -> None:
 
 def test_without_a_baseline_only_the_checkout_runs() -> None:
     assert baseline.in_turns(None, 2, lambda _side: 1) == {baseline.CHECKOUT: [1, 1]}
+
+
+def joins(*start_seconds):
+    """One run for each duration of etcd's start, with one more second for the other tasks."""
+    return [
+        availability.Sample("3.7.5", "join", "any", None, seconds + 1, [TaskEnded("Start etcd", "n2", "ok", seconds)])
+        for seconds in start_seconds
+    ]
+
+
+def test_joins_are_compared_only_with_those_in_which_etcd_has_stalled_alike():
+    assert availability.comparable_times(joins(1, 2, 3, 8), joins(1, 8, 9)) == ([2, 3, 4], [2])
+    assert availability.comparable_times(joins(1, 2, 8), joins(9)) == ([9], [10])
+    assert availability.comparable_times(joins(1), joins(9)) == ([2], [10])
