@@ -71,12 +71,14 @@ def plan_disarming(
     if isinstance(corruption_outcome, Refusal):
         return corruption_outcome
     # CORRUPT comes first, because it blocks the compaction and the deletions that free space.
-    first, last = _disarm_steps(cluster, CORRUPT), _disarm_steps(cluster, NOSPACE)
+    first = _disarm_steps(cluster, CORRUPT)
+    last = _disarm_steps(cluster, NOSPACE)
     space_plan = _plan_free_space(without_alarms(cluster, CORRUPT), options, done) if needs_space else Plan()
     if isinstance(space_plan, Refusal):
         if not first:
             return space_plan
-        space_plan, last = Plan(warnings=(f"After CORRUPT is disarmed, this remains: {space_plan.message}.",)), ()
+        space_plan = Plan(warnings=(f"After CORRUPT is disarmed, this remains: {space_plan.message}.",))
+        last = ()
     still_active = [step for step in (*first, *last) if step in done]
     if still_active:
         return _alarm_still_active(cluster, still_active[0])

@@ -115,7 +115,8 @@ def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool =
         if problem:
             next_step = unhealthy_remedy(cluster, member)
         elif as_voters and member.is_learner:
-            problem, next_step = "is a learner", terms.join_completion(cluster, member)
+            problem = "is a learner"
+            next_step = terms.join_completion(cluster, member)
         else:
             continue
         return Refusal(codes.CLUSTER_UNSETTLED, f"{member.label} {problem}", next_step, before=quorum_of(cluster))
