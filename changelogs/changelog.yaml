@@ -877,6 +877,8 @@ releases:
       - etcd_member, remove, replace - a repeated removal is no longer refused because
         another member is down, if it has an ID, or a name or peer URL of the same
         form as that member's.
+      - status - name the commands that replace a corrupt member that has raised the
+        alarm for the others, instead of a ``maintain`` run that is refused.
       minor_changes:
       - Molecule driver - create a container for each host of an ordinary inventory,
         if the scenario has no ``platforms``.

@@ -124,7 +124,7 @@ def wrong_data_step(roster: Roster, wrong: t.Container[str]) -> Text:
     """Returns the step that rebuilds the members named in `wrong`, whose data differs, and sets that data aside."""
     hosts = [host for host in roster.lost if host.name in wrong]
     if roster.seen.is_corrupt and not roster.seen.unseen:
-        return _corrupt_alarm_step(hosts)
+        return _corrupt_alarm_step(roster, hosts)
     running = [host for host in hosts if host.is_running and not host.evidence["exit_reason"]]
     blocked = [host for host in roster.blocked if host not in roster.held]
     if not (roster.held and running):
@@ -141,15 +141,23 @@ def wrong_data_step(roster: Roster, wrong: t.Container[str]) -> Text:
     )
 
 
-def _corrupt_alarm_step(wrong_hosts: t.Sequence[MemberHost]) -> Advice:
+def _corrupt_alarm_step(roster: Roster, wrong_hosts: t.Sequence[MemberHost]) -> Advice:
     """Returns the step that replaces the members with wrong data while the CORRUPT alarm is active."""
-    removals = join_advice(" and ", (terms.playbook("remove", member=host.name) for host in wrong_hosts))
+    removals = join_advice(" and ", (_removal_of_corrupt(roster, host) for host in wrong_hosts))
     disarm = terms.playbook("maintain", accept=codes.CORRUPTION_PASSED)
     rejoin: Text = "quorum.etcd.status shows how"
     if len(wrong_hosts) == 1 and _can_join(wrong_hosts[0]):
         rejoin = terms.rebuild(wrong_hosts[0].name)
     template = "Remove the wrong members ({}), disarm the alarm ({}), and join them again ({})."
     return advise(template, removals, disarm, rejoin)
+
+
+def _removal_of_corrupt(roster: Roster, host: MemberHost) -> Advice:
+    """Returns the removal of a member with wrong data, with an override if only the alarms would refuse it."""
+    # A leader with wrong data raises the alarm for the others. They count as unhealthy, but they still vote.
+    if roster.do_only_alarms_block_removal(host):
+        return terms.playbook("remove", member=host.name, accept=codes.WOULD_LOSE_QUORUM)
+    return terms.playbook("remove", member=host.name)
 
 
 def readmit_step(roster: Roster, host: MemberHost) -> Text:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One value rots on the leader. The tests share one cluster, whose members verify their data when they start."""
+"""One value rots on the leader. The members verify their data when they start."""
 
 import pytest
 
@@ -29,6 +29,13 @@ def site(tmp_path_factory):
         yield made
 
 
+@pytest.fixture
+def new_site(tmp_path):
+    """A cluster in which no member has been rebuilt, so that each is an independent copy."""
+    with incidents.site_with_keys(tmp_path, **SETTINGS) as made:
+        yield made
+
+
 def rot_on_the_leader(site, key):
     """Returns the leader and the followers."""
     site.ask(lambda gateway: gateway.put(key, f"{RIGHT}-{key}"))
@@ -47,6 +54,19 @@ def have_the_right_value(site, key):
 def set_aside(site):
     found = site.on_all("find /var/lib/etcd/data -maxdepth 1 -name 'member-before-wipe-*' -print -exec rm -r {} +")
     return [name for name, paths in found.items() if paths]
+
+
+def test_a_wrong_leader_that_has_raised_the_alarm_for_the_others_is_rebuilt(new_site):
+    leader, *followers = rot_on_the_leader(new_site, "alarm")
+    for member in new_site.cluster.member_list():
+        if member["name"] in followers:
+            alarm = {"action": "ACTIVATE", "memberID": member["ID"], "alarm": "CORRUPT"}
+            new_site.ask(lambda gateway, alarm=alarm: gateway.call("/maintenance/alarm", alarm))
+    cause = failures_in(new_site.run("status"))[0]
+    assert (cause["code"], cause["member"]) == ("data_differs", leader)
+    assert follow(new_site, cause) == ["remove", "maintain", "replace"]
+    assert have_the_right_value(new_site, "alarm") == set(NAMES)
+    assert set_aside(new_site) == [leader]
 
 
 def test_an_intact_member_that_cannot_start_is_not_rebuilt(site):

@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.copies
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Copy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.sides import founding_member_ids
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import LAG_LIMIT
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import new_cluster
 
 from tests.support.next_steps import discards
@@ -109,6 +110,25 @@ def test_an_alarm_is_disarmed_between_the_removal_and_the_join():
     assert re.findall(r"quorum\.etcd\.(\w+)", cause["next_step"]) == ["remove", "maintain", "replace"]
     assert set(re.findall(r"member=(\w+)", cause["next_step"])) == {"n2"}
     assert "Guess" not in alarm["next_step"]
+
+
+@pytest.mark.parametrize(
+    ("third", "accepted"),
+    [
+        ({}, ["would_lose_quorum", "corruption_passed"]),
+        ({"healthy": True, "alarms": []}, ["would_lose_quorum", "corruption_passed"]),
+        ({"leader": None}, ["corruption_passed"]),
+        ({"raft_lag": LAG_LIMIT + 1}, ["corruption_passed"]),
+        ({"alarms": []}, ["corruption_passed"]),
+    ],
+)
+def test_the_removal_of_the_wrong_member_overrides_only_the_alarms_of_the_others(third, accepted):
+    incident = reporting(Incident(), "alarm")
+    for host in ("h1", "h3"):
+        incident.members[host].update(healthy=False, alarms=["CORRUPT"], leader="2", raft_lag=0)
+    incident.members["h3"].update(third)
+    cause = incident.findings(copies=copies(RIGHT, WRONG, RIGHT))[0]
+    assert re.findall(r"accept=(\w+)", cause["next_step"]) == accepted
 
 
 def test_the_member_is_started_again_if_the_copies_are_equal():
