@@ -9,16 +9,16 @@ from .fault import Fault
 
 RULE_FAULTS = (
     Fault(
-        "plugins/module_utils/_core/backup/later_writes.py",
+        "plugins/module_utils/_core/backup/later_writes/rule.py",
         "no file shows a later write",
-        "        if _is_relevant(state, result, known, name) and",
+        "        if _is_relevant(state, identified, known, name) and",
         "        if False and",
     ),
     Fault(
         "plugins/module_utils/_core/backup/recovery.py",
         "a recovery ignores later writes",
-        "    if not later:\n        return None\n    source",
-        "    if later is not None:\n        return None\n    source",
+        "    if not later:\n        return None\n    accept",
+        "    if later is not None:\n        return None\n    accept",
     ),
     Fault(
         "plugins/plugin_utils/_steps/later_writes.py",

@@ -20,7 +20,7 @@ from .._operations.backup.age import check_recipients
 from .._operations.backup.backups import staging_file, store_snapshot
 from .._operations.backup.offsite_check import offsite_problem
 from .._operations.backup.snapshot_input import is_plain
-from .._operations.backup.snapshot_records import SUFFIX, parse_members, record_warnings
+from .._operations.backup.snapshot_records import SUFFIX, parse_members, record_warnings, remove_snapshot
 from .._operations.backup.staging import copy_privately, give_to_owner
 from .._operations.backup.verification import read_snapshot
 from .._operations.cluster.exceptions import Refused
@@ -88,6 +88,15 @@ def store_replay(
         if not check_mode:
             _store(path, directory, dict(record), is_temporary)
     return {"changed": True, "diff": {"before": "", "after": f"the replayed snapshot in {directory}\n"}}
+
+
+def remove_replay(*, directory: str, sha256: str, check_mode: bool = False) -> Outcome:
+    """Deletes the result of a WAL replay with this checksum from the backup directory, if any. Raises Refused."""
+    with refusing_os_errors(directory):
+        paths = [saved["path"] for saved in catalog.saved_replays(directory) if saved["sha256"] == sha256]
+        for path in () if check_mode else paths:
+            remove_snapshot(path)
+    return {"changed": bool(paths)}
 
 
 def _store(source: str, directory: str, record: Result, may_link: bool) -> None:

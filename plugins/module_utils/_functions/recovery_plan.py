@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .._core.backup.later_writes import KnownState
+from .._core.backup.later_writes.state import KnownState
 from .._core.backup.recovery import NOTHING, Consent
 from .._core.backup.survivors import SurvivingData
 from .._core.records.snapshots import RecoveryData

@@ -20,6 +20,7 @@ from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.refusals.advice import render_advice
 from ...module_utils._core.role.clients.client_checks import client_findings
 from ...module_utils._core.role.clients.root_password import with_login_step
+from ...module_utils._core.role.data.later_states import wal_states
 from ...module_utils._core.role.identity.identity_report import clusters_text, context_of, identity_findings
 from ...module_utils._core.role.report import offers, repetition
 from ...module_utils._core.role.report.drift_findings import drift_findings, plaintext_findings
@@ -73,7 +74,10 @@ def _planners(step: Step) -> offers.Planners:
     def read_data(host: str) -> Result:
         calls = later_writes.describe_call(run.of(host)), recover.read_data_dir_call(run.of(host))
         described, data = (step.probe(call.optional().on(host)) for call in calls)
-        return {**data, "states": later_writes.states_in(run.of(host), described) if "states" in described else []}
+        if "states" not in described:
+            return {**data, "states": []}
+        logs = [state._asdict() for state in wal_states(host, described["logs"])]
+        return {**data, "states": [*later_writes.states_in(run.of(host), described), *logs]}
 
     return offers.Planners(
         plan_cluster=ask(cluster_plan.plan_deployment),

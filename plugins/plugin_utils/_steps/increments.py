@@ -9,13 +9,16 @@ Writes only temporary files.
 from __future__ import annotations
 
 from ...module_utils._core.archive.target import fork_refusal
-from ...module_utils._core.backup.later_writes import DATABASE, INCREMENT, latest_source, source_step
+from ...module_utils._core.backup.later_writes.latest import find_latest
+from ...module_utils._core.backup.later_writes.refusal import latest_step
+from ...module_utils._core.backup.later_writes.state import DATABASE, INCREMENT
 from ...module_utils._core.backup.point_in_time import END, Choice
-from ...module_utils._core.records.snapshots import Bundle, HostFile
+from ...module_utils._core.records.snapshots import ArchiveData, Bundle, HostFile
 from ...module_utils._core.refusals import terms
 from ...module_utils._core.refusals.advice import advise, in_order
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role.data import later_states, replay
+from ...module_utils._core.role.data import earlier_restores, later_states, replay
+from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import increments, transfers
 from ...module_utils._functions.member_logs import ArchivedData
 from .._call import Call
@@ -45,18 +48,30 @@ def choose_source(step: Step, bundle: Bundle | None) -> Choice | Refusal:
         return choice
     archive = bundle["archive"] if bundle else None
     if isinstance(choice, Refusal):
-        later = later_states.lacking_states(run, later_states.end_state(run, archive, None))
-        source = latest_source(later, later_states.stored_states(run))
-        is_complete = source.get("restore_until") == END
-        if is_complete and source["restore_from"] != run.options["restore_from"]:
-            return choice._replace(next_step=in_order(source_step(source), choice.next_step))
-        if later and later[0].kind == DATABASE and not (is_complete or run.operation.copies_keys):
-            recovery = advise("To keep the later writes in {}, run {}.", later[0].label, terms.RECOVER)
-            return choice._replace(next_step=in_order(recovery, choice.next_step))
-        return choice
+        return _with_other_sources(run, choice, archive)
     later_writes.require_accepted(step, fork_refusal(archive, run.options["accept"]))
-    later_writes.require_complete(step, later_states.end_state(run, archive, choice))
+    result = later_states.end_state(run, archive, choice)
+    is_replayed_later = replay.has_binary(run, choice) or not run.check_mode
+    if is_replayed_later and result != later_states.backup_state(run):
+        result = later_states.with_latest_users(run, result)
+    later_writes.require_complete(step, result)
     return choice
+
+
+def _with_other_sources(run: Run, refusal: Refusal, archive: ArchiveData | None) -> Refusal:
+    """Adds the advice to use a file or a member's database with later writes to the refusal of a replay to `end`."""
+    result = later_states.end_state(run, archive, None)
+    later = later_states.lacking_states(run, result)
+    latest = find_latest(result, later, later_states.stored_states(run))
+    if latest and latest.until == END:
+        if latest.state.restore_from == run.options["restore_from"]:
+            return refusal
+        step = latest_step(earlier_restores.with_confirmations(run, latest))
+        return refusal._replace(next_step=in_order(step, refusal.next_step))
+    if later and later[0].kind == DATABASE and not run.operation.copies_keys:
+        recovery = advise("To keep the later writes in {}, run {}.", later[0].label, terms.RECOVER)
+        return refusal._replace(next_step=in_order(recovery, refusal.next_step))
+    return refusal
 
 
 def _collect_on_host(step: Step) -> Bundle | None:

@@ -13,7 +13,8 @@ import math
 import os
 
 from ...module_utils._core.archive.states import states_of
-from ...module_utils._core.backup.later_writes import BACKUP, DATABASE, INCREMENT, UNLISTED, KnownState, later_states
+from ...module_utils._core.backup.later_writes.rule import later_states
+from ...module_utils._core.backup.later_writes.state import BACKUP, DATABASE, INCREMENT, UNLISTED, KnownState
 from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.keys.patterns import Selection
 from ...module_utils._core.keys.sources import Source, lost_values
@@ -82,7 +83,7 @@ class _OtherSources:
             _check_logged(*self._logged)
         live = snapshot_files.take_snapshot(step, snapshot_files.new_file()).path
         if not self._logged and any(state.kind == DATABASE for state in later):
-            self._sources.append(read_history(live, self._selection, "", self._backup.revision))
+            self._sources.append(read_history(live, self._selection, "", self._backup.revision or 0))
         lost = lost_values(self._sources, saved, read_history(live, self._selection, ""), read_leases(live))
         if lost:
             step.show(later_sources.command_text(run, self._sources, lost))
@@ -113,10 +114,10 @@ class _OtherSources:
         bundle = increments.collect_bundle(step)
         choice = replay.choose_source(step.run, bundle)
         with snapshot_files.on_controller(step) as file:
-            self._sources.append(read_history(file, self._selection, path, self._backup.revision))
+            self._sources.append(read_history(file, self._selection, path, self._backup.revision or 0))
             self._add_increments(step, bundle, self._sources[-1])
             # An older backup is read only for its increments. A search would count the puts that this run restores.
-            is_later = backup.revision > self._backup.revision
+            is_later = backup.rank[1] > self._backup.rank[1]
             if is_later and not isinstance(choice, Refusal) and choice.candidates[0].uses_wal:
                 step.run = step.run.updated(snapshot={**verified, "file": file, "on_host": None})
                 self._add_wal(step, choice)
@@ -127,10 +128,10 @@ class _OtherSources:
     def _add_increments(self, step: Step, bundle: Bundle | None, source: Source) -> None:
         """Reads the increments that continue `source`, from which `step` restores, and notes how far they reach."""
         backup = backup_state(step.run)
-        last_index = bundle["archive"]["last_index"] if bundle else backup.raft_index
+        last_index = bundle["archive"]["last_index"] if bundle else backup.rank[0]
         if bundle and bundle["archive"]["count"]:
             file = bundle["file"] or snapshot_files.fetch_file(step, bundle["copies"][0])
-            start = max(backup.raft_index, self._backup.raft_index)
+            start = max(backup.rank[0], self._backup.rank[0])
             self._sources.append(read_increments(file, source, start, last_index))
         self._spans.append(Span(backup, last_index))
 
@@ -152,7 +153,7 @@ def _all_states(step: Step) -> list[KnownState]:
     if host:
         listings.append((host, restore_source.list_backups(step, host, directory=os.path.dirname(path))))
     else:
-        states += [state for history in survey_around(path).histories for state in states_of(history)]
+        states += [state for history in survey_around(path).histories for state, _backup in states_of(history)]
     for place, listing in listings:
         states += [later_sources.listed_state(place, backup) for backup in listing["backups"]]
     return states

@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
-import typing as t
-
-from ...module_utils._core.backup.later_writes import KnownState, later_writes_refusal, latest_source
+from ...module_utils._core.backup.later_writes.latest import find_latest
+from ...module_utils._core.backup.later_writes.refusal import later_writes_refusal
+from ...module_utils._core.backup.later_writes.state import KnownState
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role.data import later_states, restore_source
+from ...module_utils._core.role.data import earlier_restores, later_states, restore_source
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import member_logs
 from ...module_utils._operations.archive.known_states import states_on_controller
@@ -38,20 +38,22 @@ def states_in(run: Run, described: Result) -> list[Result]:
     return [state._asdict() for state in states]
 
 
-def require_complete(step: Step, result: KnownState, again: t.Mapping[str, str] | None = None) -> None:
+def require_complete(step: Step, result: KnownState, restored_cluster_id: str = "") -> None:
     """Refuses a result that lacks writes whose loss is not confirmed, and shows the command for the latest state.
 
-    If an earlier run has already restored that result, `again` has the variables that replace it.
+    If an earlier run has already restored that result, `restored_cluster_id` is the cluster that it has created.
     """
     run = step.run
-    later = later_states.lacking_states(run, result, is_finished=bool(again))
+    later = later_states.lacking_states(run, result, is_finished=bool(restored_cluster_id))
     if not later:
         return
-    source = latest_source(later, later_states.known_states(run))
-    source = source and {**source, **(again or {})}
-    refusal = later_writes_refusal(later, source, run.options["accept"])
-    if source and not refusal.is_accepted(run.options["accept"]):
-        step.show(restore_source.latest_state_text(run, source))
+    latest = find_latest(result, later, later_states.known_states(run))
+    if latest and restored_cluster_id:
+        latest = latest._replace(again=earlier_restores.again_label(restored_cluster_id))
+    latest = latest and earlier_restores.with_confirmations(run, latest)
+    refusal = later_writes_refusal(later, latest, run.options["accept"])
+    if latest and not refusal.is_accepted(run.options["accept"]):
+        step.show(restore_source.latest_state_text(run, latest))
     require_accepted(step, refusal)
 
 

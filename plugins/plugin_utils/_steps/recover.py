@@ -69,7 +69,7 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
         accept=options["accept"],
         cluster_name=options["name"],
         # Once the members are stopped, a refusal would only prolong the outage.
-        known_states=[] if after_stop else [state._asdict() for state in later_states.stored_states(run)],
+        known_states=[] if after_stop else [state._asdict() for state in later_states.known_states(run)],
     )
     (result,) = step.calls(call)
     recovers = result["action"] == "recover"

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 
+from ...module_utils._core.archive.states import continued_state
 from ...module_utils._core.backup.point_in_time import END, Choice
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
@@ -83,6 +84,24 @@ def apply(step: Step) -> Result:
     return {**backup, "notes": notes, "root_login": _expected_root_login(step, choice)}
 
 
+@reads(QUERY_HOST)
+def apply_again(step: Step) -> Result:
+    """Repeats a replay to `end` if the stopped members have more entries, and returns the snapshot to restore."""
+    run = step.run
+    staged = run.snapshot_contents
+    step.run = run.updated(snapshot=run.source["backup"])
+    has_grown = replay.has_grown(step.run, staged["term"], staged["raft_index"])
+    step.when(has_grown, "the members have logged entries since the replay", keep=run.snapshot)
+    try:
+        choice = increments.choose_source(step, increments.collect_bundle(step))
+        if isinstance(choice, Refusal):
+            step.refuse(choice)
+        result = _replay_wal(step, choice, listing="")
+    except End as end:
+        raise End(replay.failure_after_stop(end.result)) from None
+    return {**result, "replay": {**result["replay"], "replaces": run.snapshot["snapshot"]["sha256"]}}
+
+
 def _check_backup(step: Step) -> None:
     """Refuses to restore a backup as it is if that loses writes, or would do nothing for a changed cluster."""
     run = step.run
@@ -102,9 +121,9 @@ def _check_finished(step: Step, cluster_id: str) -> None:
     if run.options["restore_until"] in ("", END):
         result = later_states.backup_state(run)
         last_index = earlier_restores.replayed_index(run, cluster_id)
-        if last_index > result.raft_index:
-            result = result._replace(raft_index=last_index, term=0, revision=0)
-        later_writes.require_complete(step, result, earlier_restores.again_variables(run, cluster_id))
+        if last_index > run.snapshot_contents["raft_index"]:
+            result = continued_state(result, last_index, None, result.time)
+        later_writes.require_complete(step, result, cluster_id)
 
 
 def _expected_root_login(step: Step, choice: Choice) -> str:
@@ -158,6 +177,8 @@ def _replay_wal(step: Step, choice: Choice, listing: str) -> Result:
     description["current_at"] = replayed_time(run, choice, used_wal)
     description["time"] = replayed_time_text(run, choice, description["current_at"])
     step.require(earlier_restores.check_unrecorded(run, used_wal, description["snapshot"]["revision"], BUMP))
+    if run.options["restore_until"] == END:
+        later_writes.require_complete(step, later_states.with_replayed_users(run, choice, description))
     verification = replay.verification_text(run, choice.last_index, result["verified_index"])
     return _replay_result(
         run, description, replay.plan_text(run, choice, used_wal, verification) + listing, verification
@@ -175,6 +196,7 @@ def _replay_result(run: Run, replayed: Result, notes: str, verification: str) ->
         "origin": replay.replay_origin(run),
         "last_index": replayed["raft_index"],
         "verification": verification,
+        "replaces": "",
     }
     return {
         **replayed,
@@ -189,24 +211,31 @@ def _replay_result(run: Run, replayed: Result, notes: str, verification: str) ->
         "is_encrypted": run.source["is_encrypted"],
         "selection": run.source.get("selection"),
         "replay": origin,
+        **({"backup": dict(run.snapshot)} if replay.may_grow(run) else {}),
     }
 
 
 def save_calls(run: Run) -> list[Call[Result]]:
-    """Returns the call that stores a replayed snapshot among this host's backups, if this host has made it.
+    """Returns the calls that store a replayed snapshot among this host's backups, if this host has made it.
 
-    The host must already have the copy that it will restore.
+    The host must already have the copy that it will restore. Every host deletes a saved result that this one replaces.
     """
     replayed = run.operation.restores_file and run.source["replay"]
-    if not (replayed and replayed["host"] == run.host):
+    if not replayed:
         return []
+    directory = run.options["backup_host_dir"]
+    calls: list[Call[Result]] = []
+    if replayed["replaces"]:
+        calls.append(Call(member_backups.remove_replay, directory=directory, sha256=replayed["replaces"]))
+    if replayed["host"] != run.host:
+        return calls
     names = ("size", "sha256", "revision", "cluster_id", "taken_at", "is_stale", "members")
     record = {name: dict(run.snapshot["snapshot"])[name] for name in names}
-    call = Call(
+    store = Call(
         member_backups.store_replay,
         path=run.desired["snapshot_copy"],
         is_temporary=True,
-        directory=run.options["backup_host_dir"],
+        directory=directory,
         record={**record, "replay": replayed["origin"]},
     )
-    return [call]
+    return [*calls, store]

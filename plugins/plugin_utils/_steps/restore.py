@@ -165,6 +165,16 @@ def stage(step: Step) -> Result:
 
 
 @writes(EACH_HOST)
+def stage_again(step: Step) -> Result:
+    """Replaces the staged data with the result of a replay that was repeated after the members had stopped."""
+    run = step.run
+    # An interrupted restore has left this member running, because it already had the data that is now replaced.
+    if run.staged_data["was_in_place"]:
+        step.calls(*members.stop_calls(run, kill=True))
+    return snapshot_files.place_copy(step, "", _stage_call(run), *replay.save_calls(run))[0]
+
+
+@writes(EACH_HOST)
 def record_revision(step: Step) -> Result:
     """Records the restore and its revision on the host, and the revision on the controller, before members stop.
 

@@ -35,6 +35,7 @@ def describe_contents(
         "raft_index": database["raft_index"],
         "term": database["term"],
         "auth_revision": database["auth_revision"],
+        "put_digests": database["put_digests"],
         "origin": database["origin"],
         "leases": database["leases"],
         "current_at": snapshot_time(snapshot["taken_at"], is_stale=snapshot["is_stale"]),

@@ -11,7 +11,7 @@ import typing as t
 from pathlib import Path
 
 from ...module_utils._core.archive.listing import Location
-from ...module_utils._core.backup.later_writes import KnownState
+from ...module_utils._core.backup.later_writes.state import KnownState
 from ...module_utils._core.backup.snapshots import Snapshot
 from ...module_utils._core.output.report import refusal_result
 from ...module_utils._core.records.snapshots import FoundFile, HostFile, Listing, SelectionData

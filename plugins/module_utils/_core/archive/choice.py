@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..backup.later_writes import KnownState
+from ..backup.later_writes.state import KnownState
 from ..backup.point_in_time import END
 from ..backup.snapshot_refusals import DAMAGE_CODES
 from ..records.snapshots import ArchiveData, MomentData, UsableSnapshot
@@ -43,7 +43,7 @@ def choose_cluster(
         name for cluster in clusters for history in cluster for name in (history.cluster_id, *history.origin.replaces)
     }
     # The ID of a listed cluster may be unknown.
-    unlisted = set() if "" in listed else {state.cluster_id for state in strays} - {"", *listed}
+    unlisted = set() if "" in listed else {state.cluster_id for state in strays} - {None, *listed}
     count = len(clusters) + len(unlisted)
     if not location.label and count == 1:
         return clusters[0]

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..backup.later_writes import BACKUP, INCREMENT, KnownState
+from ..backup.later_writes.state import BACKUP, INCREMENT, KnownState
 from ..backup.names import BackupName, backup_file, parse_backup_name, time_in_name
 from .histories import START_SECONDS, Series, Span
 from .increments import Header, IncrementPath, Name, parse_name
@@ -101,10 +101,21 @@ def _spans(files: t.Sequence[ListedIncrement], header_of: ReadHeader) -> t.Itera
 
 def backup_state(path: str, name: BackupName) -> KnownState:
     """Returns the state that a backup's name shows. That may be only a time."""
-    member_ids = (name.member_id,) if name.cluster_id else ()
-    position = name.raft_index, name.term, name.revision, name.auth_revision
-    return KnownState(BACKUP, path, name.cluster_id, member_ids, *position, time=time_in_name(name.time) or 0)
+    return KnownState(
+        kind=BACKUP,
+        path=path,
+        cluster_id=name.cluster_id or None,
+        member_ids=(name.member_id,) if name.member_id else (),
+        raft_index=name.raft_index or None,
+        term=name.term or None,
+        revision=name.revision or None,
+        auth_revision=name.auth_revision or None,
+        time=time_in_name(name.time),
+        member_id=name.member_id or None,
+        is_stale=name.is_stale,
+    )
 
 
 def increment_state(path: str, name: Name) -> KnownState:
-    return KnownState(INCREMENT, path, name.cluster_id, (name.member_id,), name.last)
+    """Returns the state that an increment's name shows."""
+    return KnownState(INCREMENT, path, name.cluster_id or None, (name.member_id,), name.last, member_id=name.member_id)

@@ -7,7 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ..backup.later_writes import KnownState, later_states, later_writes_refusal, latest_source
+from ..backup.later_writes.latest import find_latest
+from ..backup.later_writes.refusal import later_writes_refusal
+from ..backup.later_writes.rule import later_states
+from ..backup.later_writes.state import KnownState, with_content
 from ..backup.point_in_time import END, entry_not_committed
 from ..backup.restore_checks import check_snapshot_version
 from ..records.snapshots import ArchiveData
@@ -64,17 +67,21 @@ def target_index(until: str, archive: ArchiveData) -> int | Refusal:
 
 def check_complete(
     backup: KnownState,
+    replayed: KnownState,
     archive: ArchiveData,
     known: t.Sequence[KnownState],
     accept: t.Sequence[str],
     is_file: t.Callable[[str], bool],
 ) -> tuple[str, ...] | Refusal:
-    """Refuses a replay to the end if other files show writes that it would lack. Returns warnings if accepted."""
-    later = later_states(replayed_state(backup, archive), known)
-    source = latest_source(later, known)
-    # A drill takes only a directory.
-    playbook = "restore" if source and is_file(source["restore_from"]) else ""
-    refusal = later_writes_refusal(later, source, accept, playbook) if later else None
+    """Refuses a replay to the end if other files show writes that it lacks. Returns warnings if accepted."""
+    result = with_content(replayed_state(backup, archive), replayed)._replace(put_digests=backup.put_digests)
+    later = later_states(result, known)
+    latest = find_latest(result, later, known)
+    # A drill takes only a directory, and already has the identity of its files.
+    playbook = "restore" if latest and is_file(latest.state.restore_from) else ""
+    if latest:
+        latest = latest._replace(accept=[*accept, *latest.accept], needs_identity=False)
+    refusal = later_writes_refusal(later, latest, accept, playbook) if later else None
     return run_checks([lambda: fork_refusal(archive, accept), lambda: refusal], accept)
 
 

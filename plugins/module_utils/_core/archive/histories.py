@@ -163,6 +163,9 @@ def _starts_again(series: Series, earlier: Series) -> bool:
     has_other_clock = series.clock and earlier.clock and series.clock != earlier.clock
     if has_other_clock or series.file_name.is_stale or not series.is_after_gap:
         return False
+    has_earlier_term = 1 < series.file_name.term < earlier.file_name.term
+    if has_earlier_term and earlier.taken_at + START_SECONDS < series.taken_at:
+        return True
     committed = [(earlier.taken_at + START_SECONDS, earlier.raft_index, earlier.revision)]
     committed += [(span.saved_at, span.last, span.revision) for span in earlier.spans]
     # A database does not store the index of a request that has changed nothing.

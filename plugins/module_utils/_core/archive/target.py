@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 import typing as t
 
-from ..backup.later_writes import loss_step
+from ..backup.later_writes.refusal import loss_step
 from ..backup.point_in_time import END
 from ..records.snapshots import ArchiveData
 from ..refusals import refusal as codes

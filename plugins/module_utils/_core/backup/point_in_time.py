@@ -32,6 +32,7 @@ NO_LOG: LogData = {
     "in_use": False,
     "modified": 0,
     "checkpoint": None,
+    "put_digests": (),
 }
 
 

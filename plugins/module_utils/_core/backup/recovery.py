@@ -11,9 +11,13 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise, in_order
 from ..refusals.refusal import Refusal, run_checks
-from ..state.model import Cluster, hex_id
+from ..state.model import Cluster, hex_id, hex_id_or_none
 from ..state.quorum import is_healthy, quorum_of
-from .later_writes import DATABASE, WAL, KnownState, later_states, later_writes_refusal, latest_source
+from .later_writes.history import without_earlier_histories
+from .later_writes.latest import find_latest
+from .later_writes.refusal import later_writes_refusal
+from .later_writes.rule import later_states
+from .later_writes.state import DATABASE, WAL, KnownState, is_at_most, is_below
 from .survivors import Assessment, SurvivingData, assess_survivors, describe_database_loss, find_host
 
 # Recovery actions.
@@ -61,9 +65,12 @@ def recover(
     quorum_refusal = None
     if codes.QUORUM_CAN_RETURN not in consent.accept:
         quorum_refusal = _check_quorum_lost(cluster, assessment)
-    later_writes = _check_later_writes(assessment, hosts, known, consent)
+    result = _state_of(_resuming_host(assessment, consent), known)
+    # The assessment has compared the members' WALs, which serve here only to tell the histories apart.
+    known = [state for state in without_earlier_histories(result, known) if state.kind != WAL]
+    later_writes = _check_later_writes(result, [*known, *_unusable_states(assessment, hosts)], consent)
     if later_writes and not later_writes.is_accepted(consent.accept):
-        return later_writes if _is_reverted(assessment, known, consent) else quorum_refusal or later_writes
+        return later_writes if _is_reverted(assessment, result, known) else quorum_refusal or later_writes
     if chosen.has_database_only and not (named and consent.database_only):
         # The assessment has replaced the log position of `chosen` with that of its usable data.
         as_observed = next(host for host in hosts if host.name == chosen.name)
@@ -131,23 +138,28 @@ def _check_quorum_lost(cluster: Cluster | None, assessment: Assessment) -> Refus
     )
 
 
-def _check_later_writes(
-    assessment: Assessment, hosts: t.Sequence[SurvivingData], known: t.Sequence[KnownState], consent: Consent
-) -> Refusal | None:
-    """Refuses a recovery if a backup, an increment or an unusable member has writes that the best data lacks."""
-    result = _state_of(_resuming_host(assessment, consent))
-    if assessment.loss.is_possible:
-        usable = {host.name for host in assessment.candidates}
-        known = [*known, *(_state_of(host) for host in hosts if host.name not in usable and host.directory.cluster_id)]
+def _check_later_writes(result: KnownState, known: t.Sequence[KnownState], consent: Consent) -> Refusal | None:
+    """Refuses a recovery if a backup, an increment or an unusable member has writes that the result lacks."""
     # Unlike a log, a database has a revision, which shows whether a backup with a higher index has any more writes.
-    databases = [state for state in known if state.kind == DATABASE and state.raft_index <= result.raft_index]
+    databases = [state for state in known if state.kind == DATABASE and is_at_most(state.raft_index, result.raft_index)]
     later = later_states(result, known, databases, consent.cluster_name)
     if not later:
         return None
-    source = latest_source(later, known)
-    if source and consent.cluster_name:
-        source["forget"] = consent.cluster_name
-    return later_writes_refusal(later, source, sorted(consent.accept), playbook="restore")
+    accept = sorted(consent.accept)
+    latest = find_latest(result, later, known)
+    if latest:
+        latest = latest._replace(accept=[*accept, *latest.accept], forget=consent.cluster_name)
+    return later_writes_refusal(later, latest, accept, playbook="restore")
+
+
+def _unusable_states(assessment: Assessment, hosts: t.Sequence[SurvivingData]) -> list[KnownState]:
+    """Returns how far the unusable members had come, unless a majority of the logs proves that they had nothing more.
+
+    By naming the survivor, the user gives up the members of which even that is unknown.
+    """
+    usable = {host.name for host in assessment.candidates}
+    states = [_state_of(host, ()) for host in hosts if host.name not in usable and assessment.loss.is_possible]
+    return [state for state in states if state.cluster_id and state.raft_index]
 
 
 def _resuming_host(assessment: Assessment, consent: Consent) -> SurvivingData:
@@ -157,25 +169,30 @@ def _resuming_host(assessment: Assessment, consent: Consent) -> SurvivingData:
     return max((host for host in assessment.candidates if host.can_start), key=lambda host: host.position)
 
 
-def _is_reverted(assessment: Assessment, known: t.Iterable[KnownState], consent: Consent) -> bool:
+def _is_reverted(assessment: Assessment, result: KnownState, known: t.Iterable[KnownState]) -> bool:
     """Returns whether the logs of a majority end before a saved state, as after a return to a VM snapshot."""
-    term, index = _resuming_host(assessment, consent).position
     # A damaged increment has no term.
-    is_behind = any(state.raft_index > index or state.term > term for state in known)
+    is_behind = any(
+        is_below(result.raft_index, state.raft_index) or is_below(result.term, state.term) for state in known
+    )
     return is_behind and not assessment.loss.is_possible
 
 
-def _state_of(host: SurvivingData) -> KnownState:
-    """Returns the state with which the host's log ends, or else its usable data."""
+def _state_of(host: SurvivingData, known: t.Iterable[KnownState]) -> KnownState:
+    """Returns the state with which the host's log ends, or else its usable data. Its `known` states have its puts."""
     directory = host.directory
     term, index = host.position
+    member_id = hex_id_or_none(directory.member_id)
+    own = [state for state in known if state.kind in (DATABASE, WAL) and member_id and state.member_id == member_id]
     return KnownState(
         kind=DATABASE if host.has_database_only else WAL,
         path="the data",
-        cluster_id=hex_id(directory.cluster_id) if directory.cluster_id else "",
+        cluster_id=hex_id_or_none(directory.cluster_id),
         member_ids=tuple(hex_id(member.member_id) for member in directory.newest_members),
-        raft_index=index,
-        term=term,
+        raft_index=index or None,
+        term=term or None,
+        member_id=member_id,
+        put_digests=next((state.put_digests for state in own if state.put_digests), ()),
         host=host.name,
     )
 

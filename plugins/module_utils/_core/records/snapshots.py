@@ -55,6 +55,8 @@ class ContentsData(t.TypedDict):
     raft_index: int
     term: int
     auth_revision: int
+    # As in a KnownState.
+    put_digests: t.Sequence[t.Sequence[int]]
     # The record of the restore that has created the snapshot's cluster, or empty.
     origin: str
     leases: list[LeaseGroup]
@@ -143,6 +145,8 @@ class LogData(t.TypedDict):
     modified: float
     # The fields of the database's Checkpoint, if it is readable.
     checkpoint: dict[str, t.Any] | None
+    # As in a KnownState, for the first puts of a cluster.
+    put_digests: t.Sequence[t.Sequence[int]]
 
 
 class MomentData(t.TypedDict):
@@ -242,6 +246,8 @@ class ReplayData(t.TypedDict):
     last_index: int
     # Whether and how far the result was compared with the original cluster, as a sentence. Empty for a resumed restore.
     verification: str
+    # The checksum of the result that this run had staged before the members stopped, or empty.
+    replaces: str
 
 
 class SelectionData(t.TypedDict):
@@ -268,6 +274,8 @@ class SourceData(t.TypedDict):
     # Present only while the replay waits for etcd to be installed.
     bundle: Bundle | None
     replay: ReplayData | None
+    # The description from before the replay. Present only while the members' WALs must be read again after their stop.
+    backup: dict[str, t.Any]
 
 
 class StoredMemberData(t.TypedDict):

@@ -79,6 +79,15 @@ def newest_puts(read_at: ReadAt, count: int) -> list[Fields]:
         return []
 
 
+def put_up_to(read_at: ReadAt, revision: int) -> Fields | None:
+    """Returns the last put up to a revision as a KeyValue message, if any. Raises InvalidDatabase and ValueError."""
+    with contextlib.suppress(_TooLarge):
+        for _key, value in _History(read_at).puts(_end_of(revision)):
+            if value:
+                return decode("KeyValue", value)
+    return None
+
+
 class HistorySample(t.NamedTuple):
     """A sample of a database's writes, to compare with an older database. It is valid JSON, without keys or values.
 

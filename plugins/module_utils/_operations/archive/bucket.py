@@ -17,7 +17,7 @@ from ..._core.archive.listing import Location
 from ..._core.archive.selection import Wanted
 from ..._core.archive.states import history_state
 from ..._core.archive.target import target_time
-from ..._core.backup.later_writes import KnownState
+from ..._core.backup.later_writes.state import KnownState
 from ..._core.backup.names import BackupName, time_in_name
 from ..._core.backup.point_in_time import END
 from ..._core.backup.snapshot_refusals import damaged
@@ -140,17 +140,19 @@ class Bucket:
     def continue_backup(self, path: str, snapshot: Snapshot, until: str, stops_at_target: bool) -> Selected | None:
         """Bundles the increments that continue the verified backup at `path`. Returns None if its cluster has none."""
         named = named_state(path, snapshot)
+        cluster_id = named.cluster_id or ""
+        taken_at = named.time if snapshot.taken_at else None
         related = [history for history in self.survey.histories if named.is_same_cluster(history_state(history))]
         # A cluster that was created again has the same IDs, so the content of the increments must decide.
         history = History("", [series for part in related for series in part.series])
         backup = series_of_backup(path, os.path.dirname(path), BackupName(""), named.member_ids)._replace(
-            cluster_id=named.cluster_id, raft_index=named.raft_index, taken_at=named.time
+            cluster_id=cluster_id, raft_index=named.raft_index or 0, taken_at=taken_at or 0
         )
         stems = [series.stem for series in history.series if series.stem]
         stems += self.survey.unidentified_of(named.member_ids)
         if not stems:
             return None
-        wanted = Wanted(os.path.basename(path), named.member_ids, named.cluster_id, named.time or None)
+        wanted = Wanted(os.path.basename(path), named.member_ids, cluster_id, taken_at)
         request = ChainRequest(snapshot.path, self.location.directory, wanted, until, stops_at_target)
         return self._bundle(backup, snapshot, request, stems, tempfile.mkdtemp(dir=self.survey.work))
 

@@ -10,14 +10,17 @@ import os
 import tempfile
 import typing as t
 
-from ..._core.backup.later_writes import DATABASE, KnownState, later_states, later_writes_refusal, latest_source
+from ..._core.backup.later_writes.latest import find_latest
+from ..._core.backup.later_writes.refusal import later_writes_refusal
+from ..._core.backup.later_writes.rule import later_states
+from ..._core.backup.later_writes.state import DATABASE, KnownState
 from ..._core.backup.names import time_in_name
 from ..._core.backup.snapshots import Snapshot
 from ..backup.encrypted import NO_IDENTITY
 from ..backup.verification import with_name
 from ..cluster.exceptions import Refused
-from ..data.database_file import database_path, read_database
-from ..data.known_state import named_state, state_in
+from ..data.database_file import database_path
+from ..data.known_state import named_state, read_state
 from .bucket_files import BucketFiles
 from .survey import Survey
 
@@ -29,11 +32,8 @@ def states_on_host(data_dir: str, directories: t.Iterable[str]) -> list[KnownSta
         files.add_tree(directory, levels=0)
     # Without an identity, nothing is decrypted into the working directory.
     states = Survey(files, NO_IDENTITY, tempfile.gettempdir()).states(is_on_host=True)
-    content = read_database(data_dir)
-    # The database that etcd creates in place of a missing one has no members.
-    if content and content.members:
-        states.append(state_in(content, DATABASE, database_path(data_dir)))
-    return states
+    database = read_state(database_path(data_dir), DATABASE, database_path(data_dir))
+    return [*states, database] if database else states
 
 
 def states_on_controller(backup_dir: str) -> list[KnownState]:
@@ -64,4 +64,4 @@ def require_latest(path: str, snapshot: Snapshot, data_dir: str) -> None:
     ]
     later = later_states(result, known, settled=states_on_host(data_dir, ()))
     if later:
-        raise Refused(later_writes_refusal(later, latest_source(later, known), (), playbook="restore"))
+        raise Refused(later_writes_refusal(later, find_latest(result, later, known), (), playbook="restore"))

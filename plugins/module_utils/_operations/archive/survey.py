@@ -26,7 +26,8 @@ from ..._core.archive.description import (
 from ..._core.archive.histories import History, Series, histories_of
 from ..._core.archive.increments import Header, IncrementPath, Name, parse_unfinished_name
 from ..._core.archive.states import furthest_states
-from ..._core.backup.later_writes import BACKUP, RESTORE_MARGIN, UNLISTED, KnownState
+from ..._core.backup.later_writes.rule import RESTORE_MARGIN
+from ..._core.backup.later_writes.state import BACKUP, UNLISTED, KnownState, with_content
 from ..._core.backup.names import (
     BackupName,
     is_named_since,
@@ -38,15 +39,13 @@ from ..._core.backup.snapshot_refusals import DAMAGE_CODES, damaged
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import hex_id
 from ..._core.state.times import utc_text
-from ..._formats.bbolt.database_content import DatabaseContent
 from ..backup.age import is_encrypted
 from ..backup.catalog import identify_backup
 from ..backup.encrypted import Identity, decrypt_into
 from ..backup.snapshot_records import SUFFIX, read_record
 from ..backup.verification import is_truncated, path_error, verify_checksum
 from ..cluster.exceptions import Refused
-from ..data.database_file import read_database_file
-from ..data.known_state import state_in
+from ..data.known_state import read_state
 from .bucket_files import BucketFiles
 from .found_increments import FoundIncrements, Unusable
 
@@ -117,7 +116,7 @@ class Survey:
 
     def _read_origin(self, path: str) -> str:
         record = read_record(path)
-        return record.origin if record and record.origin is not None else self._read_content(path).origin
+        return record.origin if record and record.origin is not None else self._read_content(path).origin_text
 
     def _add_remnants(self) -> None:
         """Adds what the names of unfinished transfers and of lone records show."""
@@ -136,15 +135,28 @@ class Survey:
         A directory that exists but cannot be listed may have any state.
         """
         unlisted = [
-            KnownState(UNLISTED, os.path.join(path, ""), "")
+            KnownState(UNLISTED, os.path.join(path, ""))
             for path, error in self.files.unreadable.items()
             if not isinstance(error, (FileNotFoundError, NotADirectoryError))
         ]
         return [*self.states_in(self.histories, is_on_host), *self.strays, *unlisted]
 
     def states_in(self, histories: t.Iterable[History], is_on_host: bool = False) -> list[KnownState]:
-        """Returns the furthest states of these histories."""
-        return [state for part in histories for state in furthest_states(part, is_on_host, self.damaged_backups)]
+        """Returns the furthest states of these histories, with what the content of their backups adds."""
+        states = []
+        for history in histories:
+            shares_id = sum(other.cluster_id == history.cluster_id for other in self.histories) > 1
+            describe = functools.lru_cache(maxsize=None)(functools.partial(self._describe_backup, decrypts=shares_id))
+            for state, backup in furthest_states(history, is_on_host, self.damaged_backups).items():
+                states.append(with_content(state, describe(backup)) if backup else state)
+        return states
+
+    def _describe_backup(self, path: str, decrypts: bool) -> KnownState:
+        """Returns the state in a backup or, if that is not read, what its record shows."""
+        with contextlib.suppress(Refused, OSError):
+            if decrypts or not is_encrypted(path):
+                return self._read_content(path)
+        return _unread_state(path)
 
     def states_around(self, named: KnownState) -> list[KnownState]:
         """Returns the states in the directory of a named backup, and those beside it that are known to be related."""
@@ -168,23 +180,22 @@ class Survey:
     def _reader(self, found: t.Iterable[IncrementPath] = ()) -> FoundIncrements:
         return FoundIncrements(found, os.path.join(self.work, "increment"), self.identity)
 
-    def _read_content(self, path: str) -> DatabaseContent:
-        """Returns the metadata in a snapshot, which it decrypts if needed. Raises Refused and OSError."""
+    def _read_content(self, path: str) -> KnownState:
+        """Returns the state in a snapshot, which it decrypts if needed. Raises Refused and OSError."""
         with contextlib.ExitStack() as stack:
             plain = path
             if is_encrypted(path):
                 plain = decrypt_into(
                     path, stack.enter_context(tempfile.TemporaryDirectory(dir=self.work)), self.identity
                 )
-            content = read_database_file(plain)
-        if not (content and content.members):
+            state = read_state(plain, BACKUP, path)
+        if state is None:
             raise Refused(damaged(path, "its members cannot be read"))
-        return content
+        return state
 
     def _read_other_snapshot(self, path: str) -> KnownState:
         """Returns the state in a snapshot that is not named like a backup. Raises Refused and OSError."""
-        content = self._read_content(path)
-        return state_in(content, BACKUP, path)._replace(restore_from=path)
+        return self._read_content(path)._replace(time=os.path.getmtime(path), restore_from=path)
 
     def _read_series(self, stem: str) -> Series | None:
         """Describes a series by some of its increments, or returns None if none can be read."""
@@ -245,14 +256,14 @@ class Survey:
             # age authenticates a file that it decrypts.
             if not (record or is_encrypted(path)):
                 verify_checksum(path)
-            state = state_in(self._read_content(path), BACKUP, path)
+            state = self._read_content(path)
         name = BackupName(
             time=utc_text(taken_at).replace(":", "-"),
             cluster_id=(record and record.cluster_id) or "",
-            term=state.term,
-            raft_index=state.raft_index,
-            revision=state.revision,
-            auth_revision=state.auth_revision,
+            term=state.term or 0,
+            raft_index=state.raft_index or 0,
+            revision=state.revision or 0,
+            auth_revision=state.auth_revision or 0,
             is_stale=bool(record and record.is_stale),
         )
         series = series_of_backup(path, os.path.dirname(path), name, state.member_ids)
@@ -260,17 +271,15 @@ class Survey:
 
 
 def _unread_state(path: str) -> KnownState:
-    """Returns what the name or else the record of a backup shows. That may be only a time."""
+    """Returns what the name and the record of a backup show. That may be only a time."""
     name = parse_backup_name(os.path.basename(path), may_have_suffix=True) or BackupName("")
     state = backup_state(path, name)
-    if name.cluster_id:
-        return state
     record = read_record(path[: -len(SUFFIX)] if path.endswith(SUFFIX) else path)
     if record is None:
         return state
     return state._replace(
-        cluster_id=record.cluster_id or "",
-        member_ids=tuple(hex_id(member.member_id) for member in record.members or ()),
-        raft_index=record.raft_index or 0,
-        revision=record.revision or 0,
+        cluster_id=state.cluster_id or record.cluster_id,
+        member_ids=(*state.member_ids, *(hex_id(member.member_id) for member in record.members or ())),
+        raft_index=state.raft_index or record.raft_index,
+        revision=state.revision or record.revision,
     )

@@ -15,6 +15,7 @@ from ..._formats.bbolt.database_content import read_content
 from ..._formats.bbolt.leases import Lease, read_leases
 from ..backup.snapshot_records import snapshot_data, time_text
 from ..data.database_file import open_database
+from ..data.known_state import stable_put_digests
 from .root_password import read_root_hash
 
 
@@ -29,6 +30,7 @@ class Contents(t.TypedDict):
     raft_index: int
     term: int
     auth_revision: int
+    put_digests: list[tuple[int, int]]
     origin: str
     leases: list[LeaseGroup]
     database_size: int
@@ -40,6 +42,7 @@ def read_contents(file: str, unpacked: str, key_count: int | None) -> Contents:
     """Describes the snapshot `unpacked`, with the modification time of the original `file`. Raises OSError."""
     with open_database(unpacked) as (read_at, _size, _in_use):
         database = read_content(read_at)
+        put_digests = stable_put_digests(read_at, database)
         leases = _group_by_ttl(read_leases(read_at))
     root_hash = read_root_hash(unpacked)
     return {
@@ -47,6 +50,7 @@ def read_contents(file: str, unpacked: str, key_count: int | None) -> Contents:
         "raft_index": database.consistent_index or 0,
         "term": database.known_term,
         "auth_revision": database.auth_revision or 0,
+        "put_digests": put_digests,
         "origin": database.origin,
         "leases": leases,
         "database_size": database.size,

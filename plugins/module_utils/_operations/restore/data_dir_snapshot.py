@@ -17,7 +17,8 @@ import typing as t
 from dataclasses import replace
 
 from ..._client.errors import EtcdError
-from ..._core.backup.later_writes import DATABASE, KnownState, later_writes_refusal
+from ..._core.backup.later_writes.refusal import later_writes_refusal
+from ..._core.backup.later_writes.state import DATABASE, KnownState
 from ..._core.backup.restore_checks import data_in_use
 from ..._core.backup.snapshots import Snapshot
 from ..._core.backup.survivors import describe_database_loss, unusable_directory
@@ -128,8 +129,8 @@ def _check_revision(member: StoppedMember, source: _Source, snapshot: Snapshot) 
     revision = source.found.revision or 0
     if revision <= (snapshot.revision or 0):
         return []
-    stored = KnownState(DATABASE, database_path(member.data_dir), "", revision=revision)
-    refusal = later_writes_refusal([stored], {}, member.accept)
+    stored = KnownState(DATABASE, database_path(member.data_dir), revision=revision)
+    refusal = later_writes_refusal([stored], None, member.accept)
     if not refusal.is_accepted(member.accept):
         raise Refused(refusal)
     return [f"Accepted {refusal.code}: {refusal.message}."]

@@ -84,13 +84,13 @@ def replay_selected(selected: Selected, until: str, binary: str, release: str, a
     last_index = drill.target_index(until, archive)
     if isinstance(last_index, Refusal):
         raise Refused(last_index)
-    accepted = _require_complete(selected, accept) if until == END else ()
     directory = os.path.dirname(selected.bundle)
     path = os.path.join(directory, "replayed.db")
     copy_privately(backup.path, path, may_link=backup.path != selected.path)
     archived = Archived(selected.bundle, archive["last_index"], archive["last_digest"]) if archive["count"] else None
     replayed = replay_backup(path, ReplayRequest(Source(None, archived), last_index, binary, accept=accept))
     snapshot = t.cast(Snapshot, replayed.snapshot)._replace(cluster_id=backup.cluster_id, taken_at=backup.taken_at)
+    accepted = _require_complete(selected, snapshot, accept) if until == END else ()
     rehearse(snapshot, binary, directory)
     used = [header for header in _headers(selected) if header.first <= last_index]
     ends_at = int(max([unix_time(backup.taken_at or ""), *(header.not_after for header in used)]))
@@ -109,10 +109,11 @@ def replay_selected(selected: Selected, until: str, binary: str, release: str, a
     return Drilled(snapshot, data, [*accepted, *replayed.warnings])
 
 
-def _require_complete(selected: Selected, accept: t.Sequence[str]) -> tuple[str, ...]:
-    """Raises Refused if another file shows writes that the result would lack. Returns warnings if that is accepted."""
+def _require_complete(selected: Selected, replayed: Snapshot, accept: t.Sequence[str]) -> tuple[str, ...]:
+    """Raises Refused if another file shows writes that the replay lacks. Returns warnings if that is accepted."""
     backup = named_state(selected.path, selected.snapshot)
-    outcome = drill.check_complete(backup, selected.archive, selected.states, accept, os.path.isfile)
+    result = named_state(replayed.path, replayed)
+    outcome = drill.check_complete(backup, result, selected.archive, selected.states, accept, os.path.isfile)
     if isinstance(outcome, Refusal):
         raise Refused(outcome)
     return outcome

@@ -13,10 +13,13 @@ from pathlib import Path
 
 from ..._core.records.snapshots import LogData
 from ..._core.state.model import hex_id, hex_id_or_none
+from ..._formats.raft.first_puts import FirstPutsReader
+from ..._formats.raft.origin import EntryReached
 from ..data.checkpoints import read_checkpoint
 from ..data.data_dir import KEPT_INFIX, has_wal, real_directories, set_aside_directories
 from ..data.database_file import database_path
 from ..data.offline import read_data_directory
+from ..data.raft_files import Unreadable, read_entries
 
 
 class Paths(t.NamedTuple):
@@ -47,6 +50,9 @@ def _describe_log(data_dir: str, wal_dir: str, suffix: str) -> LogData | None:
         # Read first, so that the WAL has its entry.
         checkpoint = read_checkpoint(database_path(paths.data_dir))
         directory = read_data_directory(*paths)
+        first_puts = FirstPutsReader()
+        with contextlib.suppress(EntryReached, Unreadable):
+            read_entries(*paths, 0, first_puts)
         modified = max(segment.stat().st_mtime for segment in Path(paths.wal_dir).glob("*.wal"))
     return {
         "directory": paths.wal_dir,
@@ -60,6 +66,7 @@ def _describe_log(data_dir: str, wal_dir: str, suffix: str) -> LogData | None:
         "in_use": directory.in_use,
         "modified": modified,
         "checkpoint": checkpoint._asdict() if checkpoint else None,
+        "put_digests": first_puts.put_digests,
     }
 
 

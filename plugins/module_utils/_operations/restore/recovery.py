@@ -11,7 +11,7 @@ import typing as t
 from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._client.queries import query_each
-from ..._core.backup.later_writes import KnownState
+from ..._core.backup.later_writes.state import KnownState
 from ..._core.backup.recovery import Consent, Recovery, recover
 from ..._core.backup.survivors import SurvivingData
 from ..._core.output.recovery_text import recovery_text

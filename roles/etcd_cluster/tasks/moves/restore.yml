@@ -24,6 +24,10 @@
 - name: Stop etcd
   quorum.etcd.role_step: {name: restore.stop}
 
+- name: Add the writes that the members have accepted since the replay
+  ansible.builtin.include_tasks: restore/last_writes.yml
+  when: etcd_cluster__snapshot.backup is defined
+
 - name: Activate the restored data and keep the old data
   quorum.etcd.role_step: {name: restore.activate}
   register: etcd_cluster__restored

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A stale member survives, and a backup on the controller has the writes that it has missed."""
+"""Backups with writes that the members lack: those that a stale member has missed, and those of an earlier cluster."""
 
 import pytest
 
@@ -42,3 +42,23 @@ def test_status_and_recover_lead_to_the_backup_and_a_repeated_restore_is_refused
         assert (repeated["refusal"]["code"], "later" in keys(site)) == ("already_restored", True)
         site.play("restore", *command, *arguments_in(step_of(repeated)))
         assert keys(site) == ["early", *MISSED]
+
+
+def test_the_backup_of_an_earlier_cluster_with_the_same_id_does_not_stop_a_recovery(tmp_path):
+    with hosts_with_systemd(tmp_path, "n1") as hosts:
+        site = Site(tmp_path, hosts)
+        site.play("deploy")
+        site.shell("n1", 'for key; do etcdctl.sh put "/app/$key" value; done', *MISSED)
+        site.play("backup")
+        site.shell("n1", "systemctl stop etcd; rm -r /var/lib/etcd/*")
+        site.play("deploy", forget="etcd")
+        for key in "abc":
+            put(site, key)
+        site.play("backup")
+        put(site, "d")
+        site.shell("n1", "systemctl stop etcd; echo damaged > /var/lib/etcd/member/snap/db")
+
+        refused = site.failure("recover")
+        assert refused["refusal"]["code"] != "later_writes_exist"
+        site.play("recover", *arguments_in(step_of(refused)))
+        assert keys(site) == ["a", "b", "c", "d"]

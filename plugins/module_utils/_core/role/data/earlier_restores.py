@@ -11,7 +11,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...backup.later_writes import KnownState
+from ...backup.later_writes.latest import Latest
+from ...backup.later_writes.state import KnownState
 from ...backup.point_in_time import Candidate
 from ...records.snapshots import EarlierRestores, RestoreRecord, SavedReplay
 from ...refusals import refusal as codes
@@ -19,7 +20,7 @@ from ...refusals import terms
 from ...refusals.advice import advise, join_advice
 from ...refusals.refusal import Refusal
 from ...service.jobs import STATE_DIR
-from ...state.hosts import DATA, STAGED
+from ...state.hosts import ABSENT, DATA, EMPTY, STAGED
 from ..run.state import Run
 
 NONE: EarlierRestores = {"records": [], "saved": [], "initial_revision": None}
@@ -77,18 +78,39 @@ def replayed_index(run: Run, cluster_id: str) -> int:
     return max((record["last_index"] for record in records if record["cluster_id"] == cluster_id), default=0)
 
 
-def again_variables(run: Run, cluster_id: str) -> dict[str, str]:
-    """Returns the variables with which a restore replaces the cluster that the same command has made."""
-    return {"restore_again": f"after-{cluster_id}", "forget": run.options["name"]}
+def again_label(cluster_id: str) -> str:
+    """Returns the etcd_cluster_restore_again with which a restore replaces the cluster that an earlier one has made."""
+    return f"after-{cluster_id}"
+
+
+def with_confirmations(run: Run, latest: Latest) -> Latest:
+    """Adds the user's confirmations to the restore of the latest state, and those without which it would be refused."""
+    options = run.options
+    latest = latest._replace(
+        accept=[*options["accept"], *latest.accept],
+        again=latest.again or options["restore_again"],
+        needs_identity=latest.needs_identity and not options.get("backup_identity"),
+    )
+    if run.operation.copies_keys:
+        return latest
+    members = [host for host in run.hosts if host["data_dir"]["state"] not in (ABSENT, EMPTY) or host["past"]["files"]]
+    latest = latest._replace(forget=options["name"] if members else options["forget"])
+    other_clusters = _started_clusters(run) - {latest.state.cluster_id, None}
+    if other_clusters and not latest.again and any(host.observed["set_aside"] for host in run.everywhere):
+        # A restore has replaced that state's cluster, and only a label lets another one use its WALs.
+        latest = latest._replace(again=again_label(min(filter(None, other_clusters))))
+    return latest
 
 
 def check_unchanged(run: Run, cluster_id: str, databases: t.Sequence[KnownState]) -> t.Iterator[Refusal]:
     """Refuses to report a finished restore as done unless the members' `databases` still have its revision."""
     initial_revisions = filter(None, (host.logs["earlier"]["initial_revision"] for host in run.everywhere))
-    newest = max(databases, key=lambda database: database.revision, default=None)
-    if newest and any(0 <= newest.revision - start <= newest.origin.revoking_revisions for start in initial_revisions):
-        return
-    settings = [terms.setting(name, value) for name, value in again_variables(run, cluster_id).items()]
+    newest = max(databases, key=lambda database: database.revision or 0, default=None)
+    if newest and newest.revision:
+        changes = (newest.revision - start for start in initial_revisions)
+        if any(0 <= count <= newest.origin.revoking_revisions for count in changes):
+            return
+    settings = [terms.setting("restore_again", again_label(cluster_id)), terms.setting("forget", run.options["name"])]
     yield Refusal(
         codes.ALREADY_RESTORED,
         f"this command has already restored the cluster {cluster_id}, which has changed since",
@@ -136,7 +158,7 @@ def lost_result_refusal(cluster_id: str) -> Refusal:
     return Refusal(
         codes.SNAPSHOT_MISSING,
         f"the restore of the cluster {cluster_id} was interrupted, and no host has an intact copy of its snapshot",
-        f"To replay the WAL again, use -e etcd_cluster_restore_again=after-{cluster_id}.",
+        f"To replay the WAL again, use -e etcd_cluster_restore_again={again_label(cluster_id)}.",
     )
 
 

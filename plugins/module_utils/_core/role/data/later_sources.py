@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ...backup.later_writes import BACKUP, WAL, KnownState, later_states, loss_step
+from ...backup.later_writes.refusal import loss_step
+from ...backup.later_writes.rule import later_states
+from ...backup.later_writes.state import BACKUP, WAL, KnownState
 from ...keys.patterns import printable
 from ...keys.restore import SHOWN_NAMES, describe_key_count
 from ...keys.sources import Source, best_state
@@ -28,7 +30,7 @@ class Span(t.NamedTuple):
     last_index: float
 
     def covers(self, state: KnownState) -> bool:
-        is_within = self.backup.raft_index <= state.raft_index <= self.last_index
+        is_within = self.backup.rank[0] <= state.rank[0] <= self.last_index
         return self.backup.is_same_cluster(state) and (is_within or state.revision == self.backup.revision)
 
 
@@ -46,8 +48,8 @@ def needs_search(run: Run) -> bool:
 
 def listed_state(host: str, backup: ListedBackup) -> KnownState:
     member_ids = tuple(member["id"] for member in backup["members"])
-    state = KnownState(BACKUP, backup["path"], backup["cluster_id"] or "", member_ids, host=host)
-    return state._replace(raft_index=backup["raft_index"] or 0, revision=backup["revision"] or 0)
+    state = KnownState(BACKUP, backup["path"], backup["cluster_id"], member_ids, host=host)
+    return state._replace(raft_index=backup["raft_index"], revision=backup["revision"])
 
 
 def unread_refusal(run: Run, unread: t.Sequence[tuple[KnownState, str]], spans: t.Sequence[Span]) -> Refusal | None:

@@ -8,8 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ...archive.states import replayed_state
-from ...backup.later_writes import BACKUP, DATABASE, RESTORE_MARGIN, WAL, KnownState, later_states
+from ...archive.states import continued_state, replayed_state
+from ...backup.later_writes.history import has_other_puts
+from ...backup.later_writes.rule import RESTORE_MARGIN, later_states
+from ...backup.later_writes.state import BACKUP, DATABASE, WAL, KnownState, is_at_most
 from ...backup.point_in_time import END, Choice
 from ...records.snapshots import ArchiveData, LogData
 from ...state.quorum import Quorum
@@ -30,35 +32,44 @@ def stored_states(run: Run) -> list[KnownState]:
 
 def known_states(run: Run) -> list[KnownState]:
     """Returns the stored states, and those of the members' WALs."""
-    return [*stored_states(run), *(_wal_state(host, log) for host, log in _current_logs(run))]
+    return [
+        *stored_states(run),
+        *(state for host in run.everywhere for state in wal_states(host.host, host.logs["logs"])),
+    ]
 
 
-def _current_logs(run: Run) -> list[tuple[str, LogData]]:
-    """Returns each WAL that identifies its cluster and was not set aside, with its host."""
-    logs = [(host.host, log) for host in run.everywhere for log in host.logs["logs"]]
-    return [(host, log) for host, log in logs if log["cluster_id"] and not log["suffix"]]
+def _current_logs(logs: t.Iterable[LogData]) -> list[LogData]:
+    """Returns each WAL that identifies its cluster and was not set aside."""
+    return [log for log in logs if log["cluster_id"] and not log["suffix"]]
 
 
-def _wal_state(host: str, log: LogData) -> KnownState:
-    return KnownState(
-        kind=WAL,
-        path=log["directory"],
-        cluster_id=log["cluster_id"] or "",
-        member_ids=tuple(filter(None, [log["member_id"], *log["voters"]])),
-        raft_index=max(log["last_index"], log["commit"]),
-        term=log["last_term"],
-        time=log["modified"],
-        host=host,
-    )
+def wal_states(host: str, logs: t.Iterable[LogData]) -> list[KnownState]:
+    """Returns the state of a host's current WAL in a list, which is empty without one."""
+    return [
+        KnownState(
+            kind=WAL,
+            path=log["directory"],
+            cluster_id=log["cluster_id"],
+            member_ids=tuple(filter(None, [log["member_id"], *log["voters"]])),
+            raft_index=max(log["last_index"], log["commit"]) or None,
+            term=log["last_term"] or None,
+            time=log["modified"],
+            member_id=log["member_id"],
+            put_digests=log["put_digests"],
+            host=host,
+        )
+        for log in _current_logs(logs)
+    ]
 
 
 def located_on(host: str, states: t.Iterable[KnownState], logs: t.Iterable[LogData]) -> list[KnownState]:
-    """Returns a host's states with its name. Its database gets the cluster ID and the time of the member's WAL."""
+    """Returns a host's states with its name. Its database gets the IDs and the time of the member's WAL."""
     current = next((log for log in logs if not log["suffix"]), None)
     located = []
     for state in states:
         if state.kind == DATABASE and current:
-            located.append(state._replace(host=host, cluster_id=current["cluster_id"] or "", time=current["modified"]))
+            with_ids = state._replace(cluster_id=current["cluster_id"], member_id=current["member_id"])
+            located.append(with_ids._replace(host=host, time=current["modified"]))
         else:
             located.append(state._replace(host=host))
     return located
@@ -75,13 +86,16 @@ def backup_state(run: Run) -> KnownState:
     return KnownState(
         kind=BACKUP,
         path=snapshot["path"],
-        cluster_id=snapshot["cluster_id"] or "",
+        cluster_id=snapshot["cluster_id"],
         member_ids=tuple(member["id"] for member in snapshot["members"] or ()),
         raft_index=contents["raft_index"],
-        term=contents["term"],
+        term=contents["term"] or None,
         revision=snapshot["revision"],
-        auth_revision=contents["auth_revision"],
+        auth_revision=contents["auth_revision"] or None,
         time=unix_time(snapshot["taken_at"] or contents["modified"]),
+        has_authentication=snapshot["authentication"],
+        is_stale=bool(snapshot["is_stale"]),
+        put_digests=contents["put_digests"],
         origin_text=contents["origin"],
     )
 
@@ -89,12 +103,27 @@ def backup_state(run: Run) -> KnownState:
 def end_state(run: Run, archive: ArchiveData | None, choice: Choice | None) -> KnownState:
     """Returns the state to which the increments and any chosen WAL lead from the backup."""
     state = replayed_state(backup_state(run), archive) if archive else backup_state(run)
-    if choice is None or choice.last_index <= state.raft_index:
+    if choice is None or is_at_most(choice.last_index, state.raft_index):
         return state
     log = choice.candidates[0].log
-    return state._replace(
-        raft_index=choice.last_index, term=log["last_term"], revision=0, auth_revision=0, time=log["modified"]
+    return continued_state(state, choice.last_index, log["last_term"], log["modified"])
+
+
+def with_replayed_users(run: Run, choice: Choice, replayed: t.Mapping[str, t.Any]) -> KnownState:
+    """Returns the state to which a replay has led, with the users that the description of its snapshot shows."""
+    return end_state(run, choice.bundle["archive"] if choice.bundle else None, choice)._replace(
+        auth_revision=replayed["auth_revision"] or None,
+        has_authentication=replayed["snapshot"]["authentication"],
     )
+
+
+def with_latest_users(run: Run, result: KnownState) -> KnownState:
+    """Returns the end of a replay as if it had every known change of users, so that only its keys are judged.
+
+    Only the replay itself shows which of those changes the entries have.
+    """
+    revisions = [state.auth_revision for state in (result, *stored_states(run)) if state.auth_revision]
+    return result._replace(auth_revision=max(revisions, default=None))
 
 
 def lacking_states(run: Run, result: KnownState, is_finished: bool = False) -> list[KnownState]:
@@ -118,8 +147,8 @@ def lacking_states(run: Run, result: KnownState, is_finished: bool = False) -> l
 
 
 def _is_other(state: KnownState, result: KnownState) -> bool:
-    """Returns whether a state is known to be of another cluster than the result."""
-    return bool(state.cluster_id or state.member_ids) and not state.is_same_cluster(result)
+    """Returns whether a state is known to be of another cluster than the result, even one with the same ID."""
+    return has_other_puts(state, result) or (state.is_identified and not state.is_same_cluster(result))
 
 
 def _already_replaced(states: t.Iterable[KnownState]) -> t.Iterator[KnownState]:
@@ -128,7 +157,7 @@ def _already_replaced(states: t.Iterable[KnownState]) -> t.Iterator[KnownState]:
         for name, index in database.origin.replaces.items():
             # The name is the ID of a cluster, or of one of its members.
             yield KnownState(BACKUP, "", name, raft_index=index)
-            yield KnownState(BACKUP, "", "", (name,), index)
+            yield KnownState(BACKUP, "", member_ids=(name,), raft_index=index)
 
 
 def _related_states(run: Run) -> list[KnownState]:
@@ -148,7 +177,7 @@ def known_revisions(run: Run) -> list[int]:
     """Returns the revisions that the cluster's clients may have seen, according to its files."""
     result = backup_state(run)
     unrecorded = later_states(result, stored_states(run), name=run.options["name"])
-    return [state.revision for state in (*_related_states(run), *unrecorded)]
+    return [state.revision for state in (*_related_states(run), *unrecorded) if state.revision]
 
 
 def replaced_clusters(run: Run) -> dict[str, int]:
@@ -158,8 +187,8 @@ def replaced_clusters(run: Run) -> dict[str, int]:
     """
     indexes = []
     for state in _related_states(run):
-        indexes += [*state.origin.replaces.items(), (_name_of(state), state.raft_index)]
-    logs = [log for _host, log in _current_logs(run)]
+        indexes += [*state.origin.replaces.items(), (_name_of(state), state.raft_index or 0)]
+    logs = [log for host in run.everywhere for log in _current_logs(host.logs["logs"])]
     for log in logs:
         running = sum(1 for peer in logs if peer["in_use"] and peer["cluster_id"] == log["cluster_id"])
         if Quorum(len(log["voters"]), running).holds:

@@ -11,9 +11,12 @@ from ...archive import target
 from ...backup import point_in_time
 from ...backup.checkpoints import Checkpoint
 from ...backup.point_in_time import END, NO_LOG, Candidate, Choice
+from ...output.failed_result import kind_of, with_next_step
 from ...output.lines import wrap
 from ...records.cluster import MemberProgress
 from ...records.snapshots import ArchiveData, Bundle, LogData, ReplayOrigin
+from ...refusals import terms
+from ...refusals.advice import PLAYBOOK, advise, in_order, next_step_in
 from ...refusals.refusal import Refusal
 from ...state.hosts import ABSENT, EMPTY, STAGED
 from ..run.state import Run
@@ -22,6 +25,31 @@ from ..run.state import Run
 def replay_origin(run: Run) -> ReplayOrigin:
     """Returns what identifies this WAL replay: the backup's checksum and etcd_cluster_restore_until."""
     return {"sha256": run.snapshot["snapshot"]["sha256"], "until": run.options["restore_until"]}
+
+
+def _own_logs(run: Run) -> list[LogData]:
+    """Returns the current WALs of the backup's cluster."""
+    logs = (log for host in run.everywhere for log in host.logs["logs"] if not log["suffix"])
+    return [log for log in logs if point_in_time.is_same_cluster(_backup_of(run), log)]
+
+
+def may_grow(run: Run) -> bool:
+    """Returns whether members can add writes to the target of a whole restore. A stopped member may be started."""
+    return run.operation.restores_file and run.options["restore_until"] == END and bool(_own_logs(run))
+
+
+def has_grown(run: Run, term: int, last_index: int) -> bool:
+    """Returns whether a WAL has entries that follow or replace the last replayed one. Its `term` is 0 if unknown."""
+    return any((log["last_term"], log["last_index"]) > (term or log["last_term"], last_index) for log in _own_logs(run))
+
+
+def failure_after_stop(result: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Adds to the failed result of a repeated replay that the members are stopped, and how to go on with their data."""
+    kind = kind_of(result)
+    if not kind:
+        return dict(result)
+    start = advise("The members are stopped, and still have their data. To use that, start them ({}).", terms.START)
+    return with_next_step(result, in_order(next_step_in(result[kind]), start), PLAYBOOK)
 
 
 def stops_at_target(run: Run) -> bool:
@@ -52,10 +80,7 @@ def choose_source(run: Run, bundle: Bundle | None = None) -> Choice | Refusal:
 
 def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Choice | Refusal:
     """Returns the WALs and archives that continue the backup up to `until`, the preferred one first, or a refusal."""
-    snapshot = run.snapshot["snapshot"]
-    members = frozenset(member["id"] for member in snapshot["members"] or ())
-    term = max(run.snapshot_contents["term"], archive["last_term"] if archive else 0)
-    backup = point_in_time.Backup(run.snapshot_contents["raft_index"], snapshot["cluster_id"], members, term)
+    backup = _backup_of(run, archive)
     logs = []
     for host in run.everywhere:
         logs += [(host.host, log) for log in _readable_logs(host)]
@@ -77,6 +102,13 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     # WALs precede the archive. The host that has the backup comes first, because nothing must be copied to it.
     ordered = sorted(candidates, key=lambda candidate: (not candidate.uses_wal, candidate.host != run.source["host"]))
     return choice._replace(candidates=ordered)
+
+
+def _backup_of(run: Run, archive: ArchiveData | None = None) -> point_in_time.Backup:
+    snapshot = run.snapshot["snapshot"]
+    members = frozenset(member["id"] for member in snapshot["members"] or ())
+    term = max(run.snapshot_contents["term"], archive["last_term"] if archive else 0)
+    return point_in_time.Backup(run.snapshot_contents["raft_index"], snapshot["cluster_id"], members, term)
 
 
 def _readable_logs(host: Run) -> list[LogData]:
@@ -199,15 +231,18 @@ def _replay_sentences(run: Run, choice: Choice, used: Candidate, verification: s
             verification
             or f"Check mode has no etcd binary on {used.host}, so the figures above are those of the backup."
         )
-    yield from _lost_writes_sentences(choice, used, until)
+    yield from _lost_writes_sentences(run, choice, used)
 
 
-def _lost_writes_sentences(choice: Choice, used: Candidate, until: str) -> t.Iterator[str]:
-    """Yields a sentence on the writes that a WAL replay up to `until` loses, if it may lose any."""
+def _lost_writes_sentences(run: Run, choice: Choice, used: Candidate) -> t.Iterator[str]:
+    """Yields a sentence on the writes that follow a WAL replay, if there may be any."""
+    until = run.options["restore_until"]
     last = choice.last_index
     candidates = [*choice.candidates, *choice.behind]
     if until != END and any(candidate.committed > last for candidate in candidates):
         yield f"The writes from entry {last + 1} on are lost."
+    elif may_grow(run) and any(log["in_use"] for log in _own_logs(run)):
+        yield "Members are running. Once they are stopped, the replay is repeated to keep their last writes."
     elif any(candidate.log["in_use"] for candidate in candidates):
         yield "Members are running. The writes that they accept from now on are lost."
     elif not used.uses_wal:

@@ -11,6 +11,8 @@ import typing as t
 from ...archive.choice import other_tool_refusal
 from ...archive.histories import ClusterHistories
 from ...archive.listing import Location, listing_text
+from ...backup.later_writes.latest import Latest
+from ...backup.later_writes.refusal import notes
 from ...backup.point_in_time import END
 from ...keys.patterns import as_variable
 from ...options.command_line import extra_variable
@@ -167,18 +169,22 @@ def _backup_row(place: str, backup: ListedBackup) -> tuple[str, ...]:
 
 def directory_text(run: Run, clusters: t.Sequence[ClusterHistories], location: Location) -> str:
     """Returns the listing of a directory's clusters, each with the command that restores its latest state."""
-    return listing_text(
-        clusters, location, lambda source: _command(run, {"restore_from": source, "restore_until": END})
-    )
-
-
-def latest_state_text(run: Run, source: t.Mapping[str, str]) -> str:
-    """Returns the command that repeats this run with the variables `source`, and with the user's confirmations."""
     options = run.options
     given = {"restore_again": options["restore_again"], "accept": ",".join(options["accept"])}
     if not run.operation.copies_keys:
         given["forget"] = options["forget"]
-    return f"\nTo restore the latest state that can be reached:\n    {_command(run, {**given, **source})}\n"
+    return listing_text(
+        clusters, location, lambda source: _command(run, {**given, "restore_from": source, "restore_until": END})
+    )
+
+
+def latest_state_text(run: Run, latest: Latest) -> str:
+    """Returns the command that repeats this run for the latest state, with what the user must know about it."""
+    sentences = list(notes(latest))
+    if latest.forget and not run.options["forget"]:
+        sentences.append("It replaces the members' data, which stays on the hosts under another name.")
+    lines = ["To restore the latest state that can be reached:", f"    {_command(run, latest.variables)}"]
+    return "\n".join(["", *lines, *(line for sentence in sentences for line in wrap(sentence)), ""])
 
 
 def _command(run: Run, variables: t.Mapping[str, str]) -> str:

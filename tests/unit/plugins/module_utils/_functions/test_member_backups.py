@@ -105,3 +105,15 @@ def test_offsite_command_is_checked_for_a_user_that_does_not_exist(tmp_path, pro
     offsite = {"files": [program, str(configuration)], "user": "absent", "group": "absent", "config_dir": config_dir}
 
     assert call_function(member_backups.check_upload, offsite=offsite, host="h2").refusal == refusal
+
+
+def test_only_the_replay_with_the_checksum_is_removed(tmp_path):
+    store_replay(tmp_path)
+    (record,) = tmp_path.glob("*.json")
+    own = json.loads(record.read_text())["sha256"]
+
+    def remove(sha256, check_mode=False):
+        return member_backups.remove_replay(directory=str(tmp_path), sha256=sha256, check_mode=check_mode)["changed"]
+
+    assert [remove("other"), remove(own, check_mode=True), remove(own), remove(own)] == [False, True, True, False]
+    assert list(tmp_path.glob("*.db*")) == []

@@ -50,6 +50,7 @@ TOLERATED = {
     "protections.record_encryption": ("host_files",),
     # They try again.
     "replay.apply": ("member_replay", "member_replay_search", "member_backups describe", INFO),
+    "replay.apply_again": ("member_replay", INFO),
     "restore_keys.plan": ("member_replay", "member_replay_search", INFO),
     "change.finish": (INFO,),
     "members.promote": ("etcd_member",),

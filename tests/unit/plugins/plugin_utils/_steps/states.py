@@ -7,7 +7,7 @@ import copy
 import hashlib
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import KnownState
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
 
@@ -76,7 +76,7 @@ def restoring(entry_point="restore", root_login="current", **options):
         file=snapshot["path"], raft_index=8, database_size=968, notes="", host="", is_encrypted=False, replay=None
     )
     run.shared["snapshot"].update(on_host=None, modified="2001-02-03T04:05:06Z", term=2, auth_revision=0, origin="")
-    run.shared["snapshot"].update(leases=[], current_at=0)
+    run.shared["snapshot"].update(leases=[], current_at=0, put_digests=[])
     for host in HOSTS:
         run.of[host]["logs"] = copy.deepcopy(NO_LOGS)
     run.plan.update(restore=["n1", "n2", "n3"], disposal=planned_disposal(disposal.REPLACED), min_lease_ttl=500)
@@ -99,7 +99,7 @@ def with_logs(run, ends=(20, 20, 20), **fields):
     return run
 
 
-def with_state(run, host, kind, raft_index, revision=0, cluster_id="c1", **fields):
+def with_state(run, host, kind, raft_index, revision=None, cluster_id="c1", **fields):
     """A file on this host, or on the controller for "", shows the cluster at this entry."""
     defaults = {"path": f"/{kind}-{raft_index}", "member_ids": (), "term": 3, "host": host}
     position = {"raft_index": raft_index, "revision": revision}

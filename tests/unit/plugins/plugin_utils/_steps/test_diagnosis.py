@@ -5,10 +5,9 @@
 
 import pytest
 from ansible.errors import AnsibleConnectionFailure
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import (
-    KnownState,
-    later_writes_refusal,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.latest import Latest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.refusal import later_writes_refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 
 from tests.support.module_results import default_result, error, refused
@@ -164,7 +163,7 @@ def test_the_planner_of_a_recovery_gets_the_data_of_every_host():
 def test_a_later_backup_is_advised_instead_of_a_recovery():
     incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
     saved = KnownState("backup", "/later.db", "c1", raft_index=30)
-    refusal = later_writes_refusal([saved], {"restore_from": "/later.db", "restore_until": "end"}, [], "restore")
+    refusal = later_writes_refusal([saved], Latest(saved._replace(restore_from="/later.db"), "end"), [], "restore")
 
     step = diagnosed(
         "diagnosis.status",

@@ -224,3 +224,21 @@ def test_key_restore_from_increments_still_compares_the_histories(step_with, log
 
     assert applied(step) == (14, False)
     assert step.args("member_keys")["source"]["has_other_history"] is expected
+
+
+@pytest.mark.parametrize(("replayed", "outcome"), [(6, "ok"), (5, "later_writes_exist")])
+def test_only_the_replay_shows_whether_it_has_the_users_of_a_later_backup(step_with, replayed, outcome):
+    run = without_data(replaying())
+    with_state(run, "", "backup", 18, 4, auth_revision=6, restore_from="/later")
+    step = step_with(run, {"revision": 4}, applied={"contents": {"auth_revision": replayed}})
+    assert (step.outcome, APPLY in step.labels) == (outcome, True)
+
+
+@pytest.mark.parametrize(("auth_revision", "outcome"), [(5, "ok"), (6, "later_writes_exist")])
+def test_without_a_replay_only_the_users_of_the_backup_are_known(step_with, auth_revision, outcome):
+    run = without_data(replaying(check_mode=True))
+    run.shared["snapshot"]["auth_revision"] = 5
+    for host in HOSTS:
+        run.observed(host)["version"] = None
+    with_state(run, "", "backup", 18, 4, auth_revision=auth_revision)
+    assert step_with(run, {"revision": 4}).outcome == outcome

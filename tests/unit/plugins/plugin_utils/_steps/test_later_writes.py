@@ -9,7 +9,8 @@ from __future__ import annotations
 import shutil
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import RESTORE_MARGIN, KnownState
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.rule import RESTORE_MARGIN
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import later_states
 
@@ -87,7 +88,7 @@ def test_the_end_of_a_wal_does_not_stand_in_for_a_later_database():
 
 
 @pytest.mark.parametrize(("index", "expected"), [(30, "ok"), (31, REFUSED)])
-@pytest.mark.parametrize("identity", [{}, {"cluster_id": "", "member_ids": ("a1",)}])
+@pytest.mark.parametrize("identity", [{}, {"cluster_id": None, "member_ids": ("a1",)}])
 def test_a_loss_that_an_earlier_restore_has_confirmed_is_not_refused_again(index, expected, identity):
     origin = Origin("c2", "etcd", "c1", {"c1": 30, "a1": 30}).text
     run = with_member(on_empty_hosts(), "h1", 10**9, 10**9, "c2", origin_text=origin)
@@ -105,7 +106,7 @@ def test_the_hosts_and_the_controller_are_searched(tmp_path):
     for file in SNAPSHOT.parent.glob(f"{SNAPSHOT.name}*"):
         shutil.copy(file, tmp_path)
     run = with_backup(restoring(backup_dir=str(tmp_path), backup_host_dir="/saved"), "h1")
-    states = [KnownState(kind, "/path", "")._asdict() for kind in ("backup", "database")]
+    states = [KnownState(kind, "/path")._asdict() for kind in ("backup", "database")]
 
     first, second = (
         play("replay.read_logs", run.context(host), member_logs={"logs": [log(1, 20)], "states": states})
@@ -116,7 +117,7 @@ def test_the_hosts_and_the_controller_are_searched(tmp_path):
         ["/saved", "/backups"],
         ["/saved"],
     ]
-    assert [(state["host"], state["cluster_id"]) for state in second.result["states"]] == [("h2", ""), ("h2", "c1")]
+    assert [(state["host"], state["cluster_id"]) for state in second.result["states"]] == [("h2", None), ("h2", "c1")]
     assert {state["path"] for state in first.result["states"] if not state["host"]} == {str(tmp_path / SNAPSHOT.name)}
 
 
@@ -138,7 +139,7 @@ def test_the_new_cluster_replaces_its_source_and_what_the_hosts_had():
     with_state(run, "", "backup", 10**9, 10**9, "c3", origin_text=Origin("c3", "copy", "c1", {"c1": 30}).text)
     with_state(run, "", "backup", 50, 50, "c4")
     with_member(run, "h1", 70, 60, "c5")
-    with_state(run, "h2", "database", 80, cluster_id="", member_ids=("b2", "b1"))
+    with_state(run, "h2", "database", 80, cluster_id=None, member_ids=("b2", "b1"))
 
     assert later_states.replaced_clusters(run.context()) == {"b1": 80, "c0": 5, "c1": 40, "c2": 10**9, "c5": 70}
 
@@ -172,3 +173,32 @@ def test_a_key_restore_to_the_end_is_refused_with_a_command_for_the_same_keys():
     (command,) = commands_in("\n".join(step.shown))
     names = [argument.partition("=")[0] for argument in command[-5::2]]
     assert (step.outcome, names) == (REFUSED, [f"etcd_cluster_restore_{name}" for name in ("keys", "from", "until")])
+
+
+def printed_variables(run):
+    (command,) = commands_in("\n".join(apply(run).shown))
+    return dict(argument.removeprefix("etcd_cluster_").split("=") for argument in command if "=" in argument)
+
+
+def with_later_backup(run):
+    return with_state(run, "", "backup", 40, 30, restore_from="/later")
+
+
+def test_the_printed_command_confirms_nothing_on_new_hosts():
+    run = with_later_backup(on_empty_hosts())
+    for host in HOSTS:
+        run.host(host)["past"]["files"] = []
+    assert printed_variables(run) == {"restore_from": "/later", "restore_until": "end"}
+
+
+def test_the_printed_command_confirms_that_it_replaces_the_members():
+    run = with_later_backup(with_member(on_empty_hosts(accept=["v2_keys"]), "h1", 20, 20))
+    expected = {"accept": "v2_keys", "forget": "etcd", "restore_from": "/later", "restore_until": "end"}
+    assert printed_variables(run) == expected
+
+
+def test_the_printed_command_may_use_the_wals_that_a_restore_has_set_aside():
+    run = with_later_backup(with_member(on_empty_hosts(), "h1", 10**9, 10**9, "c2", origin_text=SUCCESSOR))
+    run.host("h1")["data_dir"]["cluster_id"] = "c2"
+    run.observed("h1")["set_aside"] = ["/data/member-before-restore-1"]
+    assert printed_variables(run)["restore_again"] == "after-c2"

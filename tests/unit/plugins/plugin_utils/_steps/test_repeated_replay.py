@@ -37,7 +37,7 @@ def restored(evidence="records", origin=ORIGIN, unfinished=False, until="end", *
     cluster_id = restored_cluster_id(run.context(snapshot={"snapshot": {"sha256": RESULT}}))
     for host in HOSTS:
         run.host(host)["data_dir"]["cluster_id"] = cluster_id
-        run.host(host).update(running=not unfinished, past={"unfinished": unfinished})
+        run.host(host).update(running=not unfinished, past={"unfinished": unfinished, "files": []})
     earlier(run)["initial_revision"] = 2 * 10**9 + RESULT_REVISION
     with_state(run, "h1", "database", 3 * 10**9, earlier(run)["initial_revision"], cluster_id)
     if evidence:
@@ -185,7 +185,7 @@ def test_without_any_record_the_revision_shows_a_repeated_restore(keywords, revi
 
 def test_the_result_is_saved_on_one_host_and_recorded_on_each():
     run = replaying(options={"backup_host_dir": "/saved", "backup_dir": ""})
-    run.shared["snapshot"]["replay"] = {"host": "h2", "origin": ORIGIN, "last_index": 9}
+    run.shared["snapshot"]["replay"] = {"host": "h2", "origin": ORIGIN, "last_index": 9, "replaces": ""}
     snapshot = run.shared["snapshot"]["snapshot"]
     record = {
         name: snapshot[name] for name in ("size", "sha256", "revision", "cluster_id", "taken_at", "is_stale", "members")

@@ -99,7 +99,9 @@ def test_an_unused_snapshot_is_deleted_when_the_run_fails():
 @pytest.mark.parametrize(("host", "last"), [("h1", STAGE), ("h2", "member_backups store_replay")])
 def test_the_host_that_has_replayed_saves_the_staged_result(host, last):
     run, origin = restoring(backup_host_dir="/saved"), {"sha256": "ab", "until": "end"}
-    run.shared["snapshot"].update(file="/temporary", replay={"host": "h2", "origin": origin, "last_index": 9})
+    run.shared["snapshot"].update(
+        file="/temporary", replay={"host": "h2", "origin": origin, "last_index": 9, "replaces": ""}
+    )
     step = play("restore.stage", run.context(host))
     assert (step.all(PLACE)[0].upload, step.labels[-1]) == ("/temporary", last)
     assert [(one.args["path"], one.args["record"]["replay"]) for one in step.all("member_backups")] in (

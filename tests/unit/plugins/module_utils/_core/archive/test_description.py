@@ -11,7 +11,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.descript
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.histories import START_SECONDS, Span
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import Base, Header, Name
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.checkpoints import Checkpoint
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import BACKUP, INCREMENT, KnownState
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import (
+    BACKUP,
+    INCREMENT,
+    KnownState,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import BackupName
 
 TIME = "2027-01-15T08-00-10Z"
@@ -95,16 +99,16 @@ def test_backup_alone_ends_with_the_entry_in_its_name():
 
 def test_state_of_a_backup_has_what_its_name_has():
     assert description.backup_state("file", NAME) == KnownState(
-        BACKUP, "file", "c1", ("a1",), raft_index=5, term=3, revision=4, auth_revision=2, time=TAKEN_AT
+        BACKUP, "file", "c1", ("a1",), raft_index=5, term=3, revision=4, auth_revision=2, time=TAKEN_AT, member_id="a1"
     )
-    assert description.backup_state("file", BackupName(TIME)) == KnownState(BACKUP, "file", "", time=TAKEN_AT)
+    assert description.backup_state("file", BackupName(TIME)) == KnownState(BACKUP, "file", time=TAKEN_AT)
 
 
 def test_state_of_an_increment_has_its_last_entry():
     name, path = ListedIncrement(6, 9, ".6-9.increment").found(STEM)
 
     assert (name, path) == (Name(f"{TIME}.c1", "a1", 6, 9), f"{STEM}.6-9.increment")
-    assert description.increment_state(path, name) == KnownState(INCREMENT, path, "c1", ("a1",), raft_index=9)
+    assert description.increment_state(path, name) == KnownState(INCREMENT, path, "c1", ("a1",), 9, member_id="a1")
 
 
 @pytest.mark.parametrize(("index", "expected"), [(None, None), (8, None), (9, 7), (10, 7)])

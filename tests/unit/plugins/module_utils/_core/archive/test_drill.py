@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive import drill
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import BACKUP, KnownState
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import BACKUP, KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.versions import (
@@ -20,6 +20,7 @@ from tests.support.next_steps import playbook_step
 
 WITH_GAP = {**ARCHIVE, "gap": "a file is missing", "known_index": 20}
 MONDAY = KnownState(BACKUP, "monday", "c1", raft_index=8, restore_from="monday")
+REPLAYED = MONDAY._replace(raft_index=15, revision=12, auth_revision=2)
 TUESDAY = KnownState(BACKUP, "tuesday", "c1", raft_index=20, restore_from="tuesday")
 
 
@@ -41,19 +42,26 @@ def test_increments_must_reach_the_target(until, archive, expected):
     assert (index.code if isinstance(index, Refusal) else index) == expected
 
 
+@pytest.mark.parametrize(("auth_revision", "is_complete"), [(2, True), (3, False)])
+def test_replay_must_have_the_users_of_a_later_backup(auth_revision, is_complete):
+    idle = TUESDAY._replace(revision=REPLAYED.revision, auth_revision=auth_revision)
+
+    assert (drill.check_complete(MONDAY, REPLAYED, ARCHIVE, [idle], [], bool) == ()) is is_complete
+
+
 def test_replay_with_all_known_writes_is_complete():
-    assert drill.check_complete(MONDAY, ARCHIVE, [MONDAY, TUESDAY._replace(raft_index=15)], [], bool) == ()
+    assert drill.check_complete(MONDAY, REPLAYED, ARCHIVE, [MONDAY, TUESDAY._replace(raft_index=15)], [], bool) == ()
 
 
 @pytest.mark.parametrize(("archive", "known"), [(ARCHIVE, [TUESDAY]), ({**ARCHIVE, "fork": "two histories"}, [])])
 def test_loss_of_later_or_abandoned_writes_must_be_accepted(archive, known):
-    assert drill.check_complete(MONDAY, archive, known, [], bool).code == "later_writes_exist"
-    assert len(drill.check_complete(MONDAY, archive, known, ["later_writes_exist"], bool)) == 1
+    assert drill.check_complete(MONDAY, REPLAYED, archive, known, [], bool).code == "later_writes_exist"
+    assert len(drill.check_complete(MONDAY, REPLAYED, archive, known, ["later_writes_exist"], bool)) == 1
 
 
 @pytest.mark.parametrize("is_file", [False, True])
 def test_later_state_in_a_single_file_needs_the_playbook(is_file):
-    refusal = drill.check_complete(MONDAY, ARCHIVE, [TUESDAY], [], lambda _path: is_file)
+    refusal = drill.check_complete(MONDAY, REPLAYED, ARCHIVE, [TUESDAY], [], lambda _path: is_file)
 
     assert ("quorum.etcd.restore" in playbook_step(refusal)) is is_file
 

@@ -6,7 +6,11 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.histories import History
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.states import furthest_states, replayed_state
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import BACKUP, INCREMENT, KnownState
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import (
+    BACKUP,
+    INCREMENT,
+    KnownState,
+)
 
 from tests.support.module_results import ARCHIVE
 from tests.unit.plugins.module_utils._core.archive.test_choice import series
@@ -83,5 +87,5 @@ def test_replay_has_the_position_of_its_last_increment():
 
     replayed = replayed_state(backup, {**ARCHIVE, "revision": 12})
 
-    assert replayed == backup._replace(raft_index=15, term=2, revision=12, auth_revision=0, time=2000)
+    assert replayed == backup._replace(raft_index=15, term=2, revision=12, time=2000)
     assert replayed_state(backup, {**ARCHIVE, "count": 0}) == backup

@@ -22,7 +22,7 @@ BACKUP = point_in_time.Backup(8, "c1", frozenset(("a1", "a2", "a3")))
 def log(number, last_index, commit=0, **fields):
     identity = {"cluster_id": "c1", "member_id": f"a{number}", "voters": ["a1", "a2", "a3"]}
     found = {"directory": "/wal", "suffix": "", "last_term": 3, "in_use": False, "checkpoint": None, **identity}
-    return {**found, "last_index": last_index, "commit": commit, "modified": 1000, **fields}
+    return {**found, "last_index": last_index, "commit": commit, "modified": 1000, "put_digests": [], **fields}
 
 
 def choose(*logs, until="end", again=False, backup=BACKUP):

@@ -9,7 +9,7 @@ import re
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import KnownState
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import Consent, Recovery, recover
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.survivors import (
     SurvivingData,
@@ -225,14 +225,15 @@ def test_equally_recent_survivor_needs_no_confirmation():
 
 
 def saved(kind, index, revision, **fields):
-    return KnownState(kind, "/path", hex_id(CLUSTER_ID), raft_index=index, revision=revision, **{"term": 3, **fields})
+    state = KnownState(kind, "/path", hex_id(CLUSTER_ID), raft_index=index, term=3, revision=revision, auth_revision=1)
+    return state._replace(**fields)
 
 
 @pytest.mark.parametrize("survivor", ["", "m1"])
 def test_a_later_backup_is_restored_instead(survivor):
     known = [saved("backup", 130, 120, restore_from="/backups")]
     found = recover(None, [left("m1"), blank("m2")], Consent(survivor, cluster_name="orders"), known)
-    variables = "-e etcd_cluster_restore_from=/backups -e etcd_cluster_restore_until=end -e etcd_cluster_forget=orders"
+    variables = "-e etcd_cluster_forget=orders -e etcd_cluster_restore_from=/backups -e etcd_cluster_restore_until=end"
     assert (found.code, f"quorum.etcd.restore {variables}" in playbook_step(found)) == ("later_writes_exist", True)
 
 
@@ -240,9 +241,10 @@ def test_a_later_backup_is_restored_instead(survivor):
     ("known", "is_refused"),
     [
         pytest.param([saved("backup", 100, 90)], False, id="in the log"),
-        pytest.param([saved("increment", 101, 0)], True, id="one more write"),
+        pytest.param([saved("increment", 101, None)], True, id="one more write"),
         pytest.param([saved("backup", 95, 88, term=4)], True, id="the log was overwritten"),
         pytest.param([saved("backup", 104, 90, term=4), saved("database", 100, 90)], False, id="only elections"),
+        pytest.param([saved("backup", 104, 90, auth_revision=2), saved("database", 100, 90)], True, id="a new user"),
         pytest.param([saved("database", 120, 110)], True, id="an unusable database"),
         pytest.param([saved("backup", 130, 120)._replace(cluster_id="c2")], False, id="another cluster"),
     ],
@@ -264,11 +266,22 @@ def test_only_writes_that_the_survivor_lacks_need_consent(known, is_refused):
     [
         pytest.param(saved("backup", 130, 120), [], "later_writes_exist", id="reverted members"),
         pytest.param(saved("backup", 130, 120), ["later_writes_exist"], "quorum_can_return", id="accepted"),
-        pytest.param(saved("increment", 100, 0, term=0), [], "quorum_can_return", id="damaged file"),
+        pytest.param(saved("increment", 100, None, term=None), [], "quorum_can_return", id="damaged file"),
     ],
 )
 def test_members_are_not_started_without_a_write_that_was_saved(known, accept, expected):
     assert recover(None, [left("m1"), left("m2")], Consent("", frozenset(accept)), [known]).code == expected
+
+
+@pytest.mark.parametrize(
+    ("digests", "expected"), [([(2, 7), (3, 8)], "recover"), ([(2, 1), (3, 2)], "later_writes_exist")]
+)
+def test_the_survivors_wal_shows_that_a_backup_is_of_an_earlier_cluster(digests, expected):
+    survivor = left("m1")
+    own = saved("wal", 100, None, time=2000, member_id=hex_id(survivor.directory.member_id), put_digests=digests)
+    trial = saved("backup", 130, 120, time=1000, put_digests=[(2, 1), (3, 2)])
+    found = recover(None, [survivor], Consent("m1"), [own, trial])
+    assert (found.code if isinstance(found, Refusal) else found.action) == expected
 
 
 @pytest.mark.parametrize(("members", "expected"), [(FIVE, "later_writes_exist"), (FOUR, "recover m2")])

@@ -6,11 +6,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import (
-    BACKUP,
-    KnownState,
-    later_writes_refusal,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.latest import Latest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.refusal import later_writes_refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import BACKUP, KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failures import discarding_offer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import (
@@ -164,8 +162,8 @@ def test_a_restore_replaces_a_recovery_only_for_lack_of_a_survivor(code, action)
     [(("h1", "h2", "h3"), True, True), (("h1", "h2", "h3"), False, False), (("h1",), True, False)],
 )
 def test_restore_precedes_the_start_of_members_that_lack_saved_writes(stopped, is_behind, expected):
-    source = {"restore_from": "/backups/monday.db", "restore_until": "end"}
-    later = refusal_result(later_writes_refusal([KnownState(BACKUP, "monday.db", "c1")], source, [], "restore"))
+    source = Latest(KnownState(BACKUP, "monday.db", "c1", restore_from="/backups/monday.db"), "end")
+    later = refusal_result(later_writes_refusal([source.state], source, [], "restore"))
     answer = later if is_behind else refused("quorum_can_return")
     planners = planners_answering({}, plan_recovery=lambda _request: answer)
     incident = Incident()
@@ -174,7 +172,7 @@ def test_restore_precedes_the_start_of_members_that_lack_saved_writes(stopped, i
 
     first = verified_diagnosis(incident.context(), incident.seen(), planners).findings[0]
 
-    assert (offers_in(first.next_step, PLAYBOOK) == [Offer("restore", tuple(source.items()))]) is expected
+    assert (offers_in(first.next_step, PLAYBOOK) == [Offer("restore", tuple(source.variables.items()))]) is expected
 
 
 def test_endpoints_that_the_inventory_lacks_are_named():

@@ -232,7 +232,7 @@ def _host(number, entry_point, check_mode, overrides):
             "data_dir": data_dir,
             "raft_files": None,
             "first_start": None,
-            "past": {"unfinished": False},
+            "past": {"unfinished": False, "files": []},
         },
         "history": {
             "record": record,

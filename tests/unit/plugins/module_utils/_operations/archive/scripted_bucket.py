@@ -12,7 +12,7 @@ from pathlib import Path
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.listing import Location
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.states import replayed_state
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.target import resolve_restore_target
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import later_states
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.rule import later_states
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import BackupName
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
@@ -142,11 +142,13 @@ class ScriptedBucket:
             return "wal_incomplete"
         return self._values(last_index)
 
-    def lacking(self):
-        """Returns the states with writes that a restore of `selected` to its end would lack."""
+    def result(self):
+        """Returns the state to which a restore of `selected` to its end leads."""
         selected = self.selected
-        result = replayed_state(named_state(selected.path, selected.snapshot), selected.archive)
-        return later_states(result, selected.states)
+        return replayed_state(named_state(selected.path, selected.snapshot), selected.archive)
+
+    def lacking(self):
+        return later_states(self.result(), self.selected.states)
 
     def _values(self, last_index):
         with open(self.selected.snapshot.path, "rb") as file:

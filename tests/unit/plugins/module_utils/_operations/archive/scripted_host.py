@@ -71,7 +71,8 @@ def database(entries, term=TERM, size=1, lineage=ORIGINAL):
         (b"%x" % number, InitialMember(number, f"n{number}", (f"http://127.0.0.1:{number}",)).record.encode())
         for number in range(lineage.first_member, lineage.first_member + size)
     ]
-    return DatabaseTree({"key": keys, "members": members, "members_removed": [], "meta": meta}).content
+    auth = [(b"authRevision", struct.pack(">Q", 1))]
+    return DatabaseTree({"auth": auth, "key": keys, "members": members, "members_removed": [], "meta": meta}).content
 
 
 class MemberLog(LogBytes):

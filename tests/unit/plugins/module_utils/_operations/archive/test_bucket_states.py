@@ -8,7 +8,8 @@ from __future__ import annotations
 import shutil
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import later_states, latest_source
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.latest import find_latest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.rule import later_states
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bucket_files import parse_location
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.known_state import named_state
@@ -44,10 +45,15 @@ def add_newest_backup(bucket):
     return bucket.backups("n3")[-1]
 
 
+def offered(result, known):
+    latest = find_latest(result, later_states(result, known), known)
+    return latest.variables if latest else {}
+
+
 def assert_only_damaged_file_is_lacking(bucket, path):
     assert bucket.restored() == "abcdefgh"
     assert [state.path for state in bucket.lacking()] == [str(path)]
-    assert latest_source(bucket.lacking(), bucket.selected.states) == {}
+    assert offered(bucket.result(), bucket.selected.states) == {}
 
 
 @pytest.mark.parametrize("size", [0, 100, 4096 * 2 + 32, -40])
@@ -135,7 +141,7 @@ def test_snapshot_with_another_name_shows_later_writes(bucket):
     renamed = str(newest.rename(newest.with_name("monday.db")))
 
     assert bucket.restored() == "abcdefgh"
-    assert latest_source(bucket.lacking(), bucket.selected.states) == {"restore_from": renamed, "restore_until": "end"}
+    assert offered(bucket.result(), bucket.selected.states) == {"restore_from": renamed, "restore_until": "end"}
 
 
 def around(bucket, backup, until="end"):
@@ -145,7 +151,7 @@ def around(bucket, backup, until="end"):
     selected = opened.continue_backup(str(backup), snapshot, until, stops_at_target=True)
     named = named_state(str(backup), snapshot)
     known = opened.survey.states_around(named)
-    return selected and selected.archive["last_index"], latest_source(later_states(named, known), known)
+    return selected and selected.archive["last_index"], offered(named, known)
 
 
 def restored_by(bucket, source):
@@ -195,3 +201,10 @@ def test_successor_has_later_writes_than_a_named_backup(bucket):
     bucket.add_backup("abcdefghIJ", "n1", origin=restored_from({"2": 8, "1": 8}))
 
     assert around(bucket, backup)[1] == {"restore_from": f"{bucket.root}/n1@7", "restore_until": "end"}
+
+
+def test_a_state_has_the_members_and_the_puts_of_its_backup(bucket):
+    states = bucket.open().survey.states()
+
+    assert {state.kind for state in states if state.put_digests} == {"backup", "increment"}
+    assert {state.auth_revision for state in states if state.kind == "backup"} == {1}

@@ -8,11 +8,8 @@ import os
 import shutil
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import (
-    BACKUP,
-    KnownState,
-    later_states,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.rule import later_states
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import BACKUP, KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import bucket_files, known_states
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused

@@ -6,23 +6,27 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.latest import find_latest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.refusal import (
+    later_writes_refusal,
+    latest_step,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.rule import later_states
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import (
     BACKUP,
     DATABASE,
     INCREMENT,
     WAL,
     KnownState,
-    later_states,
-    later_writes_refusal,
-    latest_source,
-    source_step,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
 
 from tests.support.next_steps import playbook_step
 
 BUMP = 1_000_000_000
-RESULT = KnownState(BACKUP, "result", "c1", ("a1", "a2"), 100, term=3, revision=50, auth_revision=4, time=1000)
+RESULT = KnownState(
+    BACKUP, "result", "c1", ("a1", "a2"), 100, term=3, revision=50, auth_revision=4, time=1000
+)._replace(has_authentication=False)
 
 
 def state(kind, raft_index, **fields):
@@ -44,6 +48,13 @@ LATER = {
     "backup with a later revision": state(BACKUP, 101, revision=51),
     "database with a later revision": state(DATABASE, 101, revision=51),
     "backup with later users": state(BACKUP, 101, revision=50, auth_revision=5),
+    "backup with an unknown authentication revision": state(BACKUP, 101, revision=50),
+    "backup after authentication was enabled": state(
+        BACKUP, 101, revision=50, auth_revision=4, has_authentication=True
+    ),
+    "record with the same revision": state(BACKUP, None, revision=50),
+    "name without a valid time": KnownState(BACKUP, "old"),
+    "WAL that cannot be read": state(WAL, None),
     "backup with an unknown revision": state(BACKUP, 101),
     "backup of another history with a higher revision": state(BACKUP, 90, revision=51),
     "backup of another history with a higher index": state(BACKUP, 101, revision=49),
@@ -52,12 +63,12 @@ LATER = {
     "increment, whose last entry is a write": state(INCREMENT, 101, revision=50),
     "WAL of the same term": state(WAL, 101, term=3),
     "WAL of an unknown term": state(WAL, 101),
-    "cluster that is known by a member": state(DATABASE, 101, revision=51, cluster_id=""),
+    "cluster that is known by a member": state(DATABASE, 101, revision=51, cluster_id=None),
     "cluster whose members were replaced": state(BACKUP, 101, revision=51, member_ids=("a9",)),
-    "record with a later revision": state(BACKUP, 0, revision=51),
-    "record without a position": state(BACKUP, 0),
-    "name with only a later time": KnownState(BACKUP, "old", "", time=1001),
-    "name with only the same time": KnownState(BACKUP, "old", "", time=1000),
+    "record with a later revision": state(BACKUP, None, revision=51),
+    "record without a position": state(BACKUP, None),
+    "name with only a later time": KnownState(BACKUP, "old", time=1001),
+    "name with only the same time": KnownState(BACKUP, "old", time=1000),
     "successor": restored("c2", "c1"),
     "successor of a member": restored("c2", "a2"),
     "restored cluster without a record": restored("c2"),
@@ -68,15 +79,15 @@ NOT_LATER = {
     "earlier backup": state(BACKUP, 90, revision=40),
     "stale backup with a later time": state(BACKUP, 90, revision=40, time=9000),
     "backup after logins and elections": state(BACKUP, 110, term=4, revision=50, auth_revision=4),
-    "database after logins and elections": state(DATABASE, 110, revision=50),
+    "database after logins and elections": state(DATABASE, 110, revision=50, auth_revision=4),
     "increment up to the last entry": state(INCREMENT, 100),
     "WAL up to the last entry": state(WAL, 100, term=3),
     "uncommitted end of a WAL from an earlier term": state(WAL, 110, term=2),
-    "record with the same revision": state(BACKUP, 0, revision=50),
-    "record with an earlier revision": state(BACKUP, 0, revision=40),
-    "name with only an earlier time": KnownState(BACKUP, "old", "", time=999),
+    "record with an earlier revision": state(BACKUP, None, revision=40),
+    "name with only an earlier time": KnownState(BACKUP, "old", time=999),
+    "the compressed file of the result": KnownState(BACKUP, "result", time=1000),
     "other cluster": state(BACKUP, 900, revision=800, cluster_id="c9"),
-    "other members": state(DATABASE, 900, revision=800, cluster_id="", member_ids=("b1",)),
+    "other members": state(DATABASE, 900, revision=800, cluster_id=None, member_ids=("b1",)),
     "successor of another cluster": restored("c2", "c9"),
     "copy under another name": restored("c2", "c1", name="staging"),
 }
@@ -116,6 +127,19 @@ def test_predecessor_does_not_count():
     assert later_states(restored("c2", "c1"), [state(BACKUP, 900, revision=800)]) == []
 
 
+def test_an_unknown_authentication_revision_of_the_result_covers_no_later_entry():
+    idle = state(BACKUP, 110, revision=50, auth_revision=4)
+
+    assert later_states(RESULT._replace(auth_revision=None), [idle]) == [idle]
+
+
+def test_a_snapshot_without_a_cluster_id_gets_it_from_a_state_that_shares_a_member():
+    link = state(BACKUP, 90, member_ids=("a2", "a7"))
+    later = [state(BACKUP, 120, member_ids=("a8",)), state(DATABASE, 110, cluster_id=None, member_ids=("a7",))]
+
+    assert later_states(RESULT._replace(cluster_id=None), [link, *later]) == later
+
+
 def test_latest_state_is_first():
     known = [state(INCREMENT, 110), state(WAL, 130), state(BACKUP, 120)]
 
@@ -136,67 +160,9 @@ def test_latest_state_is_first():
         (state(WAL, 120, term=4), state(WAL, 130, term=3), False),
         (state(WAL, 120, term=4), state(WAL, 121, term=4), True),
         (state(WAL, 120, term=4), state(WAL, 110, term=5), True),
+        (state(WAL, 120, term=4), state(WAL, None), True),
+        (state(WAL, None), state(WAL, None), False),
     ],
 )
 def test_settled_state_covers_the_writes_that_it_has(settled, known, is_later):
     assert bool(later_states(RESULT, [known], [settled])) is is_later
-
-
-DOWNLOAD = state(BACKUP, 120, revision=70, restore_from="/download@c1")
-ON_HOST = DOWNLOAD._replace(restore_from="/backups/tuesday.db", host="n1")
-SUCCESSOR = restored("c2", "c1", restore_from="/download@c2")
-SOURCES = {
-    "nothing is later": ([state(BACKUP, 90, restore_from="monday.db")], None),
-    "intact files": ([state(INCREMENT, 120), DOWNLOAD], ("/download@c1", "end")),
-    "the controller before a host": ([ON_HOST, DOWNLOAD], ("/download@c1", "end")),
-    "a host that reaches further": ([ON_HOST._replace(raft_index=130), DOWNLOAD], ("/backups/tuesday.db", "end")),
-    "a successor": ([DOWNLOAD, SUCCESSOR], ("/download@c2", "end")),
-    "a WAL continues the files": ([DOWNLOAD, state(WAL, 130, term=3)], ("/download@c1", "end")),
-    "a damaged file is later still": ([DOWNLOAD, state(INCREMENT, 130)], ("/download@c1", "120")),
-    "a WAL, and a damaged file": ([DOWNLOAD, state(WAL, 125), state(INCREMENT, 130)], ("/download@c1", "125")),
-    "only a damaged file": ([state(BACKUP, 90, restore_from="monday.db"), state(INCREMENT, 130)], None),
-    "the continued side of a fork": (
-        [DOWNLOAD._replace(term=3), ON_HOST._replace(raft_index=110, term=4, revision=60)],
-        ("/backups/tuesday.db", "end"),
-    ),
-    "the continued side with a lower revision": (
-        [DOWNLOAD._replace(term=3), ON_HOST._replace(raft_index=130, term=4, revision=60)],
-        ("/backups/tuesday.db", "end"),
-    ),
-    "only the abandoned side of a fork": ([DOWNLOAD._replace(term=3), state(INCREMENT, 110, term=4)], None),
-    "only a WAL": ([state(WAL, 130)], None),
-}
-
-
-@pytest.mark.parametrize(("known", "expected"), SOURCES.values(), ids=SOURCES)
-def test_source_leads_to_the_latest_state_that_can_be_reached(known, expected):
-    source = latest_source(later_states(RESULT, known), known)
-
-    assert source == (dict(zip(("restore_from", "restore_until"), expected)) if expected else {})
-
-
-@pytest.mark.parametrize("kind", [BACKUP, INCREMENT, DATABASE, WAL])
-@pytest.mark.parametrize("until", ["", "end", "120"])
-def test_refusal_names_the_file_and_advises_the_source_and_the_loss(kind, until):
-    source = {"restore_from": "/download@c1", "restore_until": until} if until else {}
-
-    refusal = later_writes_refusal([state(kind, 130, host="n2", time=2000)], source, ["replay_differs"])
-
-    step = playbook_step(refusal)
-    assert (refusal.code, f"{kind}-130 on n2" in refusal.message) == ("later_writes_exist", True)
-    assert (f"-e etcd_cluster_restore_until={until}" in step) is bool(until)
-    assert "replay_differs,later_writes_exist" in step
-
-
-def test_source_is_a_whole_command_for_another_playbook():
-    source = {"restore_from": "/download@c1", "restore_until": "end"}
-    steps = [later_writes_refusal([DOWNLOAD], source, [], playbook) for playbook in ("", "restore")]
-
-    assert ["quorum.etcd.restore" in playbook_step(refusal) for refusal in steps] == [False, True]
-    assert source_step({}, "restore") == ""
-
-
-def test_no_replay_and_no_saving_of_an_unreadable_wal_is_advised():
-    later = [state(WAL, 0)]
-    source = latest_source(later, [RESULT._replace(restore_from="result"), *later])
-    assert (source, "etcd_data_dir_snapshot" in playbook_step(later_writes_refusal(later, source, []))) == ({}, False)

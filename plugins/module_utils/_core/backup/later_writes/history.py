@@ -1,0 +1,85 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tells apart the histories that have the same cluster ID.
+
+A cluster that is created again at the same addresses has the IDs of the old one, and counts its entries from the start.
+One that returns to a VM snapshot forks, and writes other entries at the same indexes. Clocks only order two histories.
+They never prove that there are two.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .state import BACKUP, INCREMENT, WAL, KnownState, is_at_most, is_below
+
+# One different put may be damage to a file, and the short digests of two different puts may be equal.
+_COMPARED_PUTS = 3
+_DIFFERENT_PUTS = 2
+
+
+def _matching_puts(state: KnownState, other: KnownState) -> list[bool]:
+    """Returns whether two states have the same put, for each revision that both have sampled, the lowest first."""
+    digests = {revision: digest for revision, digest in other.put_digests}
+    return [digests[revision] == digest for revision, digest in state.put_digests if revision in digests]
+
+
+def has_other_puts(state: KnownState, other: KnownState) -> bool:
+    """Returns whether two states are known to have different puts at the last revisions that can be compared."""
+    return _matching_puts(state, other)[-_COMPARED_PUTS:].count(False) >= _DIFFERENT_PUTS
+
+
+def has_same_puts(state: KnownState, other: KnownState) -> bool:
+    """Returns whether two states have puts that can be compared, and agree on all of them."""
+    matches = _matching_puts(state, other)
+    return bool(matches) and all(matches)
+
+
+def is_abandoned(state: KnownState, continued: KnownState) -> bool:
+    """Returns whether the cluster went back before a state, as to a VM snapshot, and then on to the other.
+
+    In one history, a later term is never behind. The term 1 is that of a restore, which 3.4 never updates.
+    """
+    is_behind = is_at_most(continued.raft_index, state.raft_index) or is_below(continued.revision, state.revision)
+    has_later_term = is_below(1, state.term) and is_below(state.term, continued.term)
+    return is_behind and has_later_term and state.is_same_cluster(continued)
+
+
+def is_superseded(state: KnownState, newer: KnownState, known: t.Sequence[KnownState]) -> bool:
+    """Returns whether the cluster was created again after a state, and then reached the newer one."""
+    if not (state.is_same_cluster(newer) and is_below(state.time, newer.time)) or has_same_puts(state, newer):
+        return False
+    if has_other_puts(state, newer):
+        is_fork = _matching_puts(state, newer)[0] and (is_abandoned(state, newer) or is_below(newer.term, state.term))
+        return not is_fork
+    return _has_started_again(state, newer, known)
+
+
+def _has_started_again(saved: KnownState, newer: KnownState, known: t.Sequence[KnownState]) -> bool:
+    """Returns whether both a newer file and the member that has sent a file are behind that file.
+
+    This is the evidence for files whose puts cannot be compared, such as encrypted ones.
+    """
+    if saved.kind not in (BACKUP, INCREMENT) or newer.kind not in (BACKUP, INCREMENT) or newer.is_stale:
+        return False
+    logs = (state for state in known if state.kind == WAL and saved.member_id and state.member_id == saved.member_id)
+    return _is_behind(newer, saved) and any(_is_behind(log, saved) for log in logs)
+
+
+def _is_behind(state: KnownState, other: KnownState) -> bool:
+    return is_below(state.raft_index, other.raft_index) or is_below(state.term, other.term)
+
+
+def without_earlier_histories(result: KnownState, known: t.Sequence[KnownState]) -> list[KnownState]:
+    """Returns the known states, except those of a cluster that had the result's ID before the result's was created."""
+    current = [
+        state
+        for state in (result, *known)
+        if not (has_other_puts(state, result) or is_superseded(result, state, known))
+    ]
+    return [
+        state
+        for state in known
+        if has_same_puts(state, result) or not any(is_superseded(state, newer, known) for newer in current)
+    ]
