@@ -18,7 +18,8 @@ description:
     them in the database.
   - The revision is increased by O(bump_revision), and all earlier revisions are marked as compacted. This forces
     watchers and caches to resynchronize. C(etcdctl) and C(etcdutl) support this since 3.4.27 and 3.5.10.
-  - Leases with a TTL below O(min_lease_ttl) are revoked before a client can connect, which deletes their keys.
+  - Leases that may have expired are revoked before a client can connect, which deletes their keys. See
+    O(min_lease_ttl).
   - The new data is staged before existing data is touched. Existing data is renamed, never deleted. An interrupted run
     is completed by the next run.
 author:
@@ -152,10 +153,13 @@ options:
     description:
       - Leases that were granted with a lower TTL, in seconds, are revoked when the members start. etcd gives every
         other lease its full TTL again, so a lock or leader key returns to the client that held it in the snapshot.
-      - Set it to the age that the snapshot will have when the members start. V(0) keeps all leases.
-      - It must be the same for all members, also when an interrupted restore is finished. Otherwise their logs differ,
-        and a member may fail to start. It changes neither the IDs nor a member that is already restored.
-      - If not specified, leases below 120 seconds are revoked, and the module refuses if a key has a longer one.
+      - If not specified, the limit is the snapshot's age, plus 120 seconds and one for each 10 MiB. The age counts from
+        the time in the snapshot's record or file name. Without one, or for a stale backup, it counts from the file's
+        modification time, and is at least one hour. Hosts may find different ages. The limit of the first leader then
+        applies to all members.
+      - Set it if you know the age better. V(0) keeps all leases.
+      - A value must be the same for all members, also when an interrupted restore is finished. Otherwise their logs
+        differ, and a member may fail to start. It changes neither the IDs nor a member that is already restored.
     type: int
     version_added: 1.0.0
   origin:
@@ -220,7 +224,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Restore this member from a snapshot that is less than an hour old
+- name: Restore this member from a snapshot
   quorum.etcd.etcd_snapshot_restore:
     snapshot: /var/tmp/orders.db
     data_dir: /var/lib/etcd/data
@@ -230,7 +234,6 @@ EXAMPLES = r"""
       n2: [https://10.0.0.2:2380]
       n3: [https://10.0.0.3:2380]
     initial_cluster_token: orders
-    min_lease_ttl: 3600
     replace: true
   become: true
 """
@@ -279,7 +282,8 @@ revision:
   returned: success
   sample: 1000000980
 revoked_keys:
-  description: The number of the snapshot's keys whose lease has a TTL below O(min_lease_ttl).
+  description: The number of the snapshot's keys whose lease has a TTL below O(min_lease_ttl), or below the limit that
+    this host has found without it.
   type: int
   returned: success
   sample: 3

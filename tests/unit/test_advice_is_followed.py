@@ -32,7 +32,7 @@ NOT_ON_FOREIGN = """
     untrusted_certificate ca_lost would_lock_out_clients v2_requests_in_log
     members_not_stored member_marked_removed raft_files_unread preflight_failed rollback_failed rollback_unsafe
     uninstall_unconfirmed cluster_name_mismatch ca_stale root_password_lost client_failed variables_not_loaded
-    data_too_old prefixes_not_enforced leases_may_be_expired
+    data_too_old prefixes_not_enforced
 """
 # These can occur there, but only a module or a managed cluster tests their advice.
 NOT_TESTED_ON_FOREIGN = """

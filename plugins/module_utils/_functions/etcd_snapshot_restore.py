@@ -26,7 +26,7 @@ from .._formats.raft.bootstrap_files import BUMP, InitialMember, restored_cluste
 from .._operations.archive.known_states import require_latest
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings
-from .._operations.backup.verification import path_error, read_copy, read_snapshot
+from .._operations.backup.verification import path_error, read_copy, read_snapshot, with_name
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.data_dir import inspect_data_dir
 from .._operations.data.database_file import open_database, read_database_file
@@ -69,7 +69,7 @@ class _Goal(t.NamedTuple):
     bump_revision: int
     min_revision: int
     min_raft_index: int
-    min_lease_ttl: int
+    min_lease_ttl: int | None
     origin: GivenOrigin
 
 
@@ -93,9 +93,7 @@ class _Plan(t.NamedTuple):
 
     member: NewMember
     password_match: str
-    # The numbers of keys whose leases are revoked, and whose leases are kept.
     revoked_keys: int
-    leased_keys: int
 
 
 def restore_member(
@@ -135,7 +133,7 @@ def restore_member(
         bump_revision,
         min_revision,
         min_raft_index,
-        leases.RESTORE_SECONDS if min_lease_ttl is None else min_lease_ttl,
+        min_lease_ttl,
         origin or {},
     )
     _require_valid(goal)
@@ -149,8 +147,6 @@ def restore_member(
             plan = _plan_member(snapshot, opened, goal, passwords)
             request = RestoreRequest(plan.member, layout, replace, rehearse_with)
             is_restored = request.is_restored_in(inspect_data_dir(layout.data_dir, layout.wal_dir))
-            if min_lease_ttl is None and plan.leased_keys and not is_restored:
-                raise Refused(_undecided_leases(opened, plan.leased_keys))
             if not (is_restored or codes.LATER_WRITES_EXIST in accept):
                 require_latest(os.path.abspath(snapshot), opened, layout.data_dir)
             operation = stage if state == "staged" else restore
@@ -190,7 +186,7 @@ def _plan_member(path: str, snapshot: Snapshot, goal: _Goal, passwords: _Passwor
     root_hash = _new_root_hash(passwords, password_match, snapshot_root_hash, cluster.cluster_id)
     with open_database(snapshot.path) as (read_at, _size, _in_use):
         content = read_content(read_at)
-        revoked, leased_keys = _revocations(read_leases(read_at), goal.min_lease_ttl)
+        revoked, proposed = _revocations(path, snapshot, read_leases(read_at), goal.min_lease_ttl)
     member = NewMember(
         snapshot,
         goal.name,
@@ -199,25 +195,26 @@ def _plan_member(path: str, snapshot: Snapshot, goal: _Goal, passwords: _Passwor
         root_hash=root_hash,
         origin=_origin(goal, snapshot, content, revoked)._replace(cluster_id=hex_id(cluster.cluster_id)),
         revoked_leases=tuple(lease.lease_id for lease in revoked),
+        proposed_leases=tuple(lease.lease_id for lease in proposed),
     )
-    return _Plan(member, password_match, sum(lease.key_count for lease in revoked), leased_keys)
+    return _Plan(member, password_match, sum(lease.key_count for lease in (*revoked, *proposed)))
 
 
-def _revocations(stored: t.Iterable[Lease], min_ttl: int) -> tuple[list[Lease], int]:
-    """Returns the leases to revoke, the shortest first, and the number of keys that the other leases have."""
-    revoked = []
-    leased_keys = 0
-    for lease in stored:
-        if lease.ttl < min_ttl:
-            revoked.append(lease)
-        else:
-            leased_keys += lease.key_count
-    return sorted(revoked), leased_keys
+def _revocations(
+    path: str, snapshot: Snapshot, stored: t.Iterable[Lease], given_ttl: int | None
+) -> tuple[list[Lease], list[Lease]]:
+    """Returns the leases that every host revokes, and those that depend on this host's clock and its file at `path`.
 
-
-def _undecided_leases(snapshot: Snapshot, key_count: int) -> Refusal:
-    current_at = leases.snapshot_time(snapshot.taken_at, snapshot.is_stale)
-    return leases.undecided_leases(key_count, leases.min_lease_ttl(current_at, time.time(), snapshot.size))
+    The shortest come first, so the hosts' lists differ only in where they end. Raises OSError.
+    """
+    if given_ttl is not None:
+        return sorted(lease for lease in stored if lease.ttl < given_ttl), []
+    named = with_name(snapshot, path)
+    times = leases.snapshot_times(named.taken_at, is_stale=named.is_stale, modified=os.path.getmtime(path))
+    min_ttl = leases.min_lease_ttl(times, time.time(), snapshot.size)
+    expired = sorted(lease for lease in stored if lease.ttl < min_ttl)
+    common_count = sum(1 for lease in expired if lease.ttl < leases.RESTORE_SECONDS)
+    return expired[:common_count], expired[common_count:]
 
 
 def _origin(goal: _Goal, snapshot: Snapshot, content: DatabaseContent, revoked: list[Lease]) -> Origin:

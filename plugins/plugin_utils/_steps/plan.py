@@ -81,7 +81,7 @@ def _plan_data_losses(step: Step, run: Run) -> Result:
     min_lease_ttl = 0
     if restores:
         contents = run.snapshot_contents
-        min_lease_ttl = leases.min_lease_ttl(contents["current_at"], time.time(), contents["database_size"])
+        min_lease_ttl = leases.min_lease_ttl(contents, time.time(), contents["database_size"])
         origin = new_origin(run, planned, new_cluster_id, min_lease_ttl)
         planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))
         planned["revisions"] += later_states.known_revisions(run)

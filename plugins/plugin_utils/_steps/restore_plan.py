@@ -5,11 +5,15 @@
 
 from __future__ import annotations
 
-from ...module_utils._core.backup.leases import snapshot_time
-from ...module_utils._core.records.snapshots import ContentsData, HostFile
+import time
+
+from ...module_utils._core.backup.leases import snapshot_times
+from ...module_utils._core.backup.point_in_time import END
+from ...module_utils._core.records.snapshots import ContentsData, DataTimes, HostFile, LogData
 from ...module_utils._core.role.data import restoration
 from ...module_utils._core.role.data.disposal import DataByHost
-from ...module_utils._core.state.times import utc_text
+from ...module_utils._core.role.data.new_origin import wal_times
+from ...module_utils._core.state.times import unix_time, utc_text
 from ...module_utils._functions import member_data
 from ...module_utils._operations.restore.contents import Contents
 from ...module_utils._operations.restore.root_password import match_root_password
@@ -26,6 +30,9 @@ def describe_contents(
     `file` is the snapshot's path on the controller, and `on_host` its location on a host.
     """
     root_hash = None if database["root_hash"] is None else bytes.fromhex(database["root_hash"])
+    times = snapshot_times(
+        snapshot["taken_at"], is_stale=snapshot["is_stale"], modified=unix_time(database["modified"])
+    )
     return {
         "time": snapshot["taken_at"] or f"{database['modified']} (file)",
         "modified": database["modified"],
@@ -38,12 +45,33 @@ def describe_contents(
         "put_digests": database["put_digests"],
         "origin": database["origin"],
         "leases": database["leases"],
-        "current_at": snapshot_time(snapshot["taken_at"], is_stale=snapshot["is_stale"]),
+        "current_at": times["current_at"],
+        "written_at": times["written_at"],
         "database_size": database["database_size"],
         "key_count": database["key_count"],
         # The password is compared in this process, so that no task's result has its hash.
         "root_login": match_root_password(root_hash, step.run.root_password, step.run.previous_root_password),
     }
+
+
+def quorum_time(step: Step, log: LogData) -> float | None:
+    """Returns the current Unix time if the run replays the whole `log` of a cluster that still has quorum."""
+    run = step.run
+    is_running = any(other["in_use"] for host in run.everywhere for other in host.logs["logs"])
+    if run.options["restore_until"] != END or log["suffix"] or not is_running:
+        return None
+    status = step.probe(status_call(step.connection).optional())
+    return time.time() if status.get("has_quorum") and status["cluster_id"] == log["cluster_id"] else None
+
+
+def survivor_times(step: Step) -> DataTimes:
+    """Returns the times of the data on the step's host, from its WAL or else from its database."""
+    survivor = step.run.of(step.host)
+    for log in survivor.logs["logs"]:
+        if not log["suffix"]:
+            return wal_times(survivor, log)
+    data = step.probe(Call(member_data.describe, data_dir=survivor.options["data_dir"]))["data"]
+    return {"current_at": None, "written_at": data["modified"]}
 
 
 def compare_with_snapshot(step: Step, replaced: DataByHost) -> str:

@@ -336,7 +336,6 @@ def test_snapshot_is_taken_again(cluster, tmp_path):
 
 
 @follows("data_in_use", "stale_data", "snapshot_too_large", "revision_too_large", "rehearsal_failed", "too_little_room")
-@follows("leases_may_be_expired")
 @pytest.mark.expensive
 @pytest.mark.etcd(size=1)
 def test_restore_is_corrected_option_by_option(cluster, tmp_path, monkeypatch):
@@ -362,7 +361,6 @@ def test_restore_is_corrected_option_by_option(cluster, tmp_path, monkeypatch):
         "too_little_room": ("Free disk space", monkeypatch.undo),
         "snapshot_too_large": ("raise max_size", lambda: given.update(max_size="1GiB")),
         "revision_too_large": ("smaller bump_revision", lambda: given.update(bump_revision=1000)),
-        "leases_may_be_expired": ("min_lease_ttl: 9000000001", lambda: given.update(min_lease_ttl=9000000001)),
         "stale_data": ("replace", lambda: given.update(replace=True)),
         "data_in_use": ("Stop", member.stop),
         "rehearsal_failed": ("binary", lambda: given.update(rehearse_with=str(releases.find(cluster.version).etcd))),

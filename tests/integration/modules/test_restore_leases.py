@@ -7,6 +7,9 @@ from __future__ import annotations
 
 import base64
 import json
+import os
+import shutil
+import time
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import parse_origin
@@ -21,6 +24,7 @@ from tests.integration.modules.test_restore import start
 from tests.support.differences import oldest_and_newest, one_of_each_minor
 
 SHORT, LONG, UNUSED, NEGATIVE = 11, 12, 13, -14
+DAY = 86400
 
 
 def corruption_checks(version):
@@ -88,6 +92,55 @@ def test_no_client_sees_the_keys_of_an_expired_lease(version, size, auth, min_ra
             member.kill()
         start(cluster.members)
         assert cluster.get("lock") == ""
+
+
+@pytest.mark.parametrize(
+    ("ages", "kept"),
+    [
+        pytest.param((0, 0, 400), {"plain", "day", "month"}, id="the last member's log is truncated"),
+        pytest.param((2, 0, 0), {"plain", "month"}, id="the other members' logs are extended"),
+    ],
+)
+@pytest.mark.parametrize("version", one_of_each_minor("3.4"))
+def test_members_whose_copies_have_other_ages_revoke_the_same_leases(version, ages, kept, tmp_path):
+    with Cluster(3, version=version) as cluster:
+        gateway = cluster.leader.gateway
+        for lease, (key, ttl) in enumerate({"leader": 100, "lock": 600, "day": DAY, "month": 30 * DAY}.items(), 1):
+            gateway.call("/lease/grant", {"ID": lease, "TTL": ttl})
+            put(gateway, key, lease)
+        put(gateway, "plain", 0)
+        cluster.wait_settled()
+        snapshot = save(cluster, tmp_path / "etcdctl.db")
+        urls = {member.name: [member.peer_url] for member in cluster.members}
+
+        def restore(member, days):
+            copy = shutil.copy(snapshot, tmp_path / f"{member.name}.db")
+            os.utime(copy, (time.time() - days * DAY,) * 2)
+            options = {"initial_cluster": urls, "replace": True, "accept": ["later_writes_exist"]}
+            return restored(copy, member.data_dir, member.name, **options)
+
+        for member in cluster.members:
+            member.kill()
+        *early, late = cluster.members
+        # Of two members, only one whose log is not shorter can be elected.
+        for member, days in zip(early, ages):
+            restore(member, days)
+        start(early)
+        assert [keys_on(member) for member in early] == [kept] * 2
+
+        assert restore(late, ages[-1])["changed"]
+        start([late])
+        assert keys_on(late) == kept
+        cluster.put("later", "write")
+        cluster.wait_settled()
+        assert len({member.gateway.call("/maintenance/hashkv", {})["hash"] for member in cluster.members}) == 1
+        assert len(set(map(origin_on, cluster.members))) == 1
+        assert not any(restore(member, 800)["changed"] for member in cluster.members)
+
+        for member in cluster.members:
+            member.kill()
+        start(cluster.members)
+        assert [keys_on(member) for member in cluster.members] == [{*kept, "later"}] * 3
 
 
 @pytest.mark.parametrize("version", oldest_and_newest("3.4"))

@@ -45,7 +45,16 @@ class LeaseGroup(t.TypedDict):
     key_count: int
 
 
-class ContentsData(t.TypedDict):
+class DataTimes(t.TypedDict):
+    """The Unix times from which the age of restored data follows."""
+
+    # A time at which the data is known to have been current.
+    current_at: float | None
+    # When the data's file was written, if the data may have been current for longer than is known.
+    written_at: float | None
+
+
+class ContentsData(DataTimes):
     """The facts that were read from the snapshot to restore, and the location of its file."""
 
     time: str
@@ -60,8 +69,6 @@ class ContentsData(t.TypedDict):
     # The record of the restore that has created the snapshot's cluster, or empty.
     origin: str
     leases: list[LeaseGroup]
-    # A Unix time at which the data is known to have been current, or 0.
-    current_at: float
     # The size that etcd compares with its quota.
     database_size: int
     # One of the constants in restore_password.

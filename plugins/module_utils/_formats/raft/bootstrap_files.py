@@ -94,10 +94,14 @@ def restored_cluster(
     return new_cluster(initial_cluster, f"{token}-{sha256}-{bump}")
 
 
-def initial_wal(cluster: NewCluster, name: str, revoked_leases: t.Sequence[int] = ()) -> bytes:
+def initial_wal(
+    cluster: NewCluster, name: str, revoked_leases: t.Sequence[int] = (), proposed_leases: t.Sequence[int] = ()
+) -> bytes:
     """Returns a member's initial WAL: its metadata, and committed entries that add the members and revoke the leases.
 
-    etcd applies these entries before it serves a client.
+    Uncommitted entries follow, which revoke the `proposed_leases`. One member's list may be the beginning of another's:
+    the first leader commits its own, and Raft extends or truncates the other logs. etcd applies all these entries
+    before it serves a client, because it first commits an entry of its own.
     """
     last = cluster.raft_index
     records = [
@@ -105,16 +109,18 @@ def initial_wal(cluster: NewCluster, name: str, revoked_leases: t.Sequence[int] 
         (_STATE, _hard_state(cluster, last)),
         (_SNAPSHOT, encode("SnapshotRecord", {"index": last, "term": _TERM, "conf_state": _conf_state(cluster)})),
     ]
-    content = itertools.chain(records, _revocations(cluster, revoked_leases))
+    content = itertools.chain(records, _revocations(cluster, revoked_leases, proposed_leases))
     return new_wal(cluster.member(name).member_id, cluster.cluster_id, content)
 
 
-def _revocations(cluster: NewCluster, lease_ids: t.Sequence[int]) -> t.Iterator[tuple[int, bytes]]:
-    """Yields the WAL records that revoke the leases, and the one that commits them."""
-    for index, lease_id in enumerate(lease_ids, cluster.raft_index + 1):
+def _revocations(
+    cluster: NewCluster, committed: t.Sequence[int], proposed: t.Sequence[int]
+) -> t.Iterator[tuple[int, bytes]]:
+    """Yields the WAL records that revoke the leases with these IDs, and the one that commits the first list."""
+    for index, lease_id in enumerate(itertools.chain(committed, proposed), cluster.raft_index + 1):
         yield _ENTRY, _revoke_entry(index, lease_id)
-    if lease_ids:
-        yield _STATE, _hard_state(cluster, cluster.raft_index + len(lease_ids))
+    if committed:
+        yield _STATE, _hard_state(cluster, cluster.raft_index + len(committed))
 
 
 def new_wal(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, bytes]] = ()) -> bytes:

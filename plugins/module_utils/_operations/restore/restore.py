@@ -17,6 +17,7 @@ from ..._core.backup.restore_checks import data_dir_not_empty
 from ..._core.backup.snapshot_refusals import check_disk_space
 from ..._core.state.hosts import DATA, DataDir
 from ..._core.state.model import hex_id
+from ..._formats.raft.bootstrap_files import WAL_NAME
 from ..cluster.exceptions import Refused
 from ..data.data_dir import STAGED_SUFFIX, inspect_data_dir
 from ..data.database_file import read_database_file
@@ -111,12 +112,22 @@ def _is_staged(request: RestoreRequest) -> bool:
     content = read_database_file(path)
     if content is None or content.problems:
         return False
-    # The origin also shows which leases the staged WAL revokes.
     if member.origin and content.origin != member.origin.text:
+        return False
+    # More leases may have expired since. But once the database is in place, only its WAL can complete it.
+    if path != request.layout.database and not _has_staged_wal(request):
         return False
     # The IDs depend on neither the revision, the Raft index nor the password, so an earlier run may have used others.
     expected = member.revision, member.cluster.raft_index, member.restored_root_hash()
     return (content.revision, content.consistent_index, read_root_hash(path)) == expected
+
+
+def _has_staged_wal(request: RestoreRequest) -> bool:
+    """Returns whether the staged WAL has exactly the member's records."""
+    expected = request.member.wal_content()
+    with open(os.path.join(request.layout.staged_wal, WAL_NAME), "rb") as file:
+        # The preallocated rest of the file is zero, and no record begins with that.
+        return file.read(len(expected)) == expected and not any(file.read(1024))
 
 
 def _require_disk_space(request: RestoreRequest) -> None:

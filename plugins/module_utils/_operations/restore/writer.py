@@ -49,6 +49,8 @@ class NewMember(t.NamedTuple):
     origin: Origin | None = None
     # The IDs of the leases to revoke, in the same order on all members.
     revoked_leases: tuple[int, ...] = ()
+    # Those that follow in that order, and that only this host may find expired. The first leader's list applies.
+    proposed_leases: tuple[int, ...] = ()
 
     @property
     def revision(self) -> int:
@@ -59,6 +61,9 @@ class NewMember(t.NamedTuple):
     def identity(self) -> tuple[int, int]:
         """The member ID and the cluster ID."""
         return self.cluster.member(self.name).member_id, self.cluster.cluster_id
+
+    def wal_content(self) -> bytes:
+        return initial_wal(self.cluster, self.name, self.revoked_leases, self.proposed_leases)
 
     def restored_root_hash(self) -> bytes | None:
         """Returns the hash of the root password in the restored data; None without authentication. Raises OSError."""
@@ -78,8 +83,7 @@ def write_member(new_member: NewMember, member: str, wal: str, is_temporary: boo
     _write_file(os.path.join(snap, name), content)
     if not is_temporary:
         flush(os.path.join(snap, "db"), os.path.join(snap, name))
-    log = initial_wal(new_member.cluster, new_member.name, new_member.revoked_leases)
-    _write_file(os.path.join(wal, WAL_NAME), log, WAL_SEGMENT_BYTES)
+    _write_file(os.path.join(wal, WAL_NAME), new_member.wal_content(), WAL_SEGMENT_BYTES)
     if not is_temporary:
         flush(os.path.join(wal, WAL_NAME))
 

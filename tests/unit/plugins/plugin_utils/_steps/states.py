@@ -76,7 +76,7 @@ def restoring(entry_point="restore", root_login="current", **options):
         file=snapshot["path"], raft_index=8, database_size=968, notes="", host="", is_encrypted=False, replay=None
     )
     run.shared["snapshot"].update(on_host=None, modified="2001-02-03T04:05:06Z", term=2, auth_revision=0, origin="")
-    run.shared["snapshot"].update(leases=[], current_at=0, put_digests=[])
+    run.shared["snapshot"].update(leases=[], current_at=None, written_at=981173106, put_digests=[])
     for host in HOSTS:
         run.of[host]["logs"] = copy.deepcopy(NO_LOGS)
     run.plan.update(restore=["n1", "n2", "n3"], disposal=planned_disposal(disposal.REPLACED), min_lease_ttl=500)

@@ -3,36 +3,38 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """How the steps of a restore or recovery find the age of the data, and give all members the same origin."""
 
+import os
 import shutil
 import time
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.leases import ABOVE_EVERY_TTL
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.names import BackupName
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.point_in_time import NO_LOG, Candidate, Choice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.new_origin import (
-    replayed_time,
     replayed_time_text,
+    replayed_times,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import unix_time, utc_text
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import plan
 
-from tests.support.module_results import ARCHIVE
+from tests.support.module_results import ARCHIVE, error
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
-from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT, restoring, stored, with_logs
+from tests.unit.plugins.plugin_utils._steps.host_backups import serving
+from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT, restoring, stored, with_logs, with_state
 from tests.unit.plugins.plugin_utils._steps.test_plan import RESTORE
 from tests.unit.plugins.plugin_utils._steps.test_recover import recovering
-from tests.unit.plugins.plugin_utils._steps.test_replay import apply, replaying
+from tests.unit.plugins.plugin_utils._steps.test_replay import apply, replaying, replays
 
 NOW = 1_800_000_000
-LEASES = [{"ttl": 30, "key_count": 3}, {"ttl": 3600, "key_count": 40}]
+LEASES = [{"ttl": 30, "key_count": 3}, {"ttl": 3600, "key_count": 40}, {"ttl": 30 * 86400, "key_count": 500}]
 
 
 def planned(monkeypatch, run, current_at, **answers):
     monkeypatch.setattr(time, "time", lambda: NOW)
-    run.shared["snapshot"].update(leases=LEASES, current_at=current_at)
+    run.shared["snapshot"].update(leases=LEASES, current_at=current_at, written_at=None if current_at else NOW - 60)
     return play("plan.cluster", run.context(), cluster_plan=RESTORE, **answers).result
 
 
@@ -49,7 +51,7 @@ def begun_origin(run):
 
 
 @pytest.mark.parametrize(
-    ("current_at", "min_lease_ttl", "key_count"), [(NOW - 60, 181, 3), (NOW - 3500, 3621, 43), (0, ABOVE_EVERY_TTL, 43)]
+    ("current_at", "min_lease_ttl", "key_count"), [(NOW - 60, 181, 3), (NOW - 3500, 3621, 43), (None, 3721, 43)]
 )
 def test_the_plan_fixes_the_threshold_and_counts_the_keys(monkeypatch, current_at, min_lease_ttl, key_count):
     result = planned(monkeypatch, restoring(), current_at)
@@ -61,7 +63,7 @@ def test_the_plan_of_an_interrupted_restore_counts_what_that_has_revoked(monkeyp
     run = restoring()
     origin = begun_origin(run)
     data = stored(cluster_id=origin.cluster_id, origin=origin.text)
-    assert "deletes 3 keys." in planned(monkeypatch, run, 0, member_data={"data": data})["text"]
+    assert "deletes 3 keys." in planned(monkeypatch, run, None, member_data={"data": data})["text"]
 
 
 def test_the_members_are_staged_with_the_threshold_of_the_plan():
@@ -88,30 +90,66 @@ def test_the_origin_of_the_replaced_cluster_is_not_reused():
     assert staged_on_each_host(run)[0] == 500
 
 
-def test_a_backup_has_the_time_in_its_record_or_name_but_never_that_of_its_file(tmp_path):
-    def current_at(path):
-        return play("restore_source.verify", Run("restore", restore_from=str(path)).context()).result["current_at"]
-
-    assert current_at(SNAPSHOT) == unix_time(read_snapshot(str(SNAPSHOT)).taken_at)
-    assert current_at(shutil.copy(SNAPSHOT, tmp_path / "copy.db")) == 0
-    assert current_at(shutil.copy(SNAPSHOT, tmp_path / "2026-12-18T02-00-00Z.db")) == unix_time("2026-12-18T02:00:00Z")
+def times_in(result):
+    return result["current_at"], result["written_at"]
 
 
-@pytest.mark.parametrize(("until", "expected"), [("end", 9000), ("14", 1000)])
-def test_only_a_replay_to_the_end_has_the_time_of_the_wal(until, expected):
-    run = replaying(until, modified=9000)
-    run.shared["snapshot"]["current_at"] = 1000
+def test_a_backup_has_the_time_in_its_record_or_name_and_otherwise_that_of_its_file(tmp_path):
+    def times_of(path):
+        return times_in(play("restore_source.verify", Run("restore", restore_from=str(path)).context()).result)
+
+    assert times_of(SNAPSHOT) == (unix_time(read_snapshot(str(SNAPSHOT)).taken_at), None)
+    copy = shutil.copy(SNAPSHOT, tmp_path / "copy.db")
+    os.utime(copy, (5000, 5000))
+    assert times_of(copy) == (None, 5000)
+    assert times_of(shutil.copy(copy, tmp_path / "2026-12-18T02-00-00Z.db")) == (
+        unix_time("2026-12-18T02:00:00Z"),
+        None,
+    )
+
+
+def replaying_backup(until, current_at, **fields):
+    run = replaying(until, **fields)
+    run.shared["snapshot"].update(current_at=current_at, written_at=None if current_at else 500)
+    return run
+
+
+@pytest.mark.parametrize(
+    ("until", "current_at", "written_at", "ends_at"),
+    [("end", 1000, 9000, utc_text(9000)), ("14", 1000, None, utc_text(1000)), ("14", None, 500, "entry 14")],
+)
+def test_only_a_replay_to_the_end_has_the_time_of_the_wal(until, current_at, written_at, ends_at):
+    run = replaying_backup(until, current_at, modified=9000)
     result = apply(run).result
-    assert (result["current_at"], result["time"].endswith(utc_text(expected))) == (expected, True)
+    assert (times_in(result), result["time"].endswith(ends_at)) == ((current_at, written_at), True)
 
 
-@pytest.mark.parametrize(("archived_at", "expected"), [(2000, 2000), (0, 1000)])
-def test_a_replay_of_increments_has_their_time_or_that_of_the_backup(archived_at, expected):
-    run = replaying("end")
-    run.shared["snapshot"]["current_at"] = 1000
+@pytest.mark.parametrize(
+    ("until", "status", "current_at"),
+    [
+        ("end", {}, NOW),
+        ("end", {"has_quorum": False}, 1000),
+        ("end", {"cluster_id": "c2"}, 1000),
+        ("end", error("timeout"), 1000),
+        ("14", {}, 1000),
+    ],
+)
+def test_the_whole_wal_of_a_cluster_with_quorum_is_current(monkeypatch, until, status, current_at):
+    monkeypatch.setattr(time, "time", lambda: NOW)
+    run = replaying_backup(until, 1000, modified=9000, in_use=True)
+    step = play("replay.apply", run.context(), etcd_cluster_info=status, **replays(), **serving())
+    assert step.result["current_at"] == current_at
+
+
+@pytest.mark.parametrize(
+    ("backup_at", "archived_at", "expected"),
+    [(1000, 2000, (2000, None)), (1000, 0, (1000, None)), (None, 2000, (2000, None)), (None, 0, (None, 500))],
+)
+def test_a_replay_of_increments_has_their_time_or_that_of_the_backup(backup_at, archived_at, expected):
+    run = replaying_backup("end", backup_at)
     archive = Candidate("h1", NO_LOG, 15)
     choice = Choice(15, [archive], [], {"archive": {**ARCHIVE, "current_at": archived_at}, "file": "", "copies": []})
-    assert replayed_time(run.context(), choice, archive) == expected
+    assert times_in(replayed_times(run.context(), choice, archive, None)) == expected
 
 
 @pytest.mark.parametrize(
@@ -120,20 +158,41 @@ def test_a_replay_of_increments_has_their_time_or_that_of_the_backup(archived_at
         ("end", 15, 10, "1970-01-01T00:00:20Z"),
         ("end", 18, 30.5, "1970-01-01T00:00:30Z"),
         ("14", 14, 10, "entry 14, after 1970-01-01T00:00:10Z"),
-        ("14", 14, 0, "entry 14"),
+        ("14", 14, None, "entry 14"),
         ("1970-01-01T01:00:15+01:00", 14, 10, "entry 14, before 1970-01-01T00:00:15Z"),
     ],
 )
 def test_a_replay_says_when_its_data_ends(until, last_index, current_at, expected):
     archive = {**ARCHIVE, "count": 2, "last_index": 15, "ends_at": 20.5}
     choice = Choice(last_index, [], [], {"archive": archive, "file": "", "copies": []})
-    assert replayed_time_text(replaying(until).context(), choice, current_at) == expected
+    assert replayed_time_text(replaying(until).context(), choice, Candidate("h1", NO_LOG, 15), current_at) == expected
 
 
-@pytest.mark.parametrize(("suffix", "expected"), [("", 9000), ("-before-restore", 0)])
-def test_a_recovery_has_the_time_of_the_survivors_current_wal(tmp_path, suffix, expected):
+def survivor_times(tmp_path, run):
+    saved = {"snapshot": {"path": str(shutil.copy(SNAPSHOT, tmp_path / "survivor.db"))}}
+    answers = {"etcd_backup": saved, "member_data": {"data": stored(modified=7000)}}
+    return times_in(play("recover.save_survivor", run.context(), {"is_trial": True}, **answers).result)
+
+
+@pytest.mark.parametrize(("suffix", "written_at"), [("", 9000), ("-before-restore", 7000)])
+def test_the_survivors_wal_or_database_has_a_time_but_proves_none(tmp_path, suffix, written_at):
     run = with_logs(recovering(backup_dir="/b"), modified=9999)
     run.of["h2"]["logs"]["logs"][0].update(modified=9000, suffix=suffix)
-    saved = {"snapshot": {"path": str(shutil.copy(SNAPSHOT, tmp_path / "survivor.db"))}}
-    step = play("recover.save_survivor", run.context(), {"is_trial": True}, etcd_backup=saved)
-    assert step.result["current_at"] == expected
+    assert survivor_times(tmp_path, run) == (None, written_at)
+
+
+@pytest.mark.parametrize(
+    ("fields", "current_at"),
+    [
+        ({}, 60),
+        ({"is_stale": True}, None),
+        ({"cluster_id": "c2"}, None),
+        ({"raft_index": 21}, None),
+        ({"term": 4}, None),
+    ],
+)
+def test_a_confirmed_backup_that_the_survivor_contains_shows_when_it_had_quorum(tmp_path, fields, current_at):
+    name = BackupName("1970-01-01T00-01-00Z", "c1", "a1", term=3, raft_index=20, taker="h000000a1")._replace(**fields)
+    run = with_logs(recovering(backup_dir="/b"), modified=9000, last_term=3)
+    with_state(run, "h1", "backup", name.raft_index, path=f"/b/{name.stem}.db.age")
+    assert survivor_times(tmp_path, run) == (current_at, 9000)

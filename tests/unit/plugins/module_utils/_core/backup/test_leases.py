@@ -5,37 +5,44 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import leases
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.leases import ABOVE_EVERY_TTL
 
 GROUPS = [{"ttl": 30, "key_count": 1}, {"ttl": 200, "key_count": 4}, {"ttl": 9_000_000_000, "key_count": 10}]
 
 
 @pytest.mark.parametrize(
-    ("taken_at", "is_stale", "expected"),
+    ("taken_at", "is_stale", "current_at", "written_at"),
     [
-        ("1970-01-01T00:01:00Z", False, 60),
-        ("1970-01-01T00:01:00Z", None, 60),
-        ("1970-01-01T00:01:00Z", True, 0),
-        (None, None, 0),
-        ("Monday", False, 0),
+        ("1970-01-01T00:01:00Z", False, 60, None),
+        ("1970-01-01T00:01:00Z", None, 60, None),
+        pytest.param("1970-01-01T00:01:00Z", True, None, 60, id="new copy of a stale backup"),
+        ("1970-01-01T00:02:00Z", True, None, 90),
+        (None, None, None, 90),
+        ("Monday", False, None, 90),
     ],
 )
-def test_snapshot_has_a_time_only_if_its_data_was_current_then(taken_at, is_stale, expected):
-    assert leases.snapshot_time(taken_at, is_stale) == expected
+def test_only_a_confirmed_record_proves_the_time_of_a_snapshot(taken_at, is_stale, current_at, written_at):
+    assert leases.snapshot_times(taken_at, is_stale, 90) == {"current_at": current_at, "written_at": written_at}
 
 
 @pytest.mark.parametrize(
-    ("current_at", "size", "expected"),
+    ("current_at", "written_at", "size", "expected"),
     [
-        pytest.param(5000, 0, 120, id="just taken"),
-        pytest.param(1400, 0, 3720, id="an hour old"),
-        pytest.param(8600, 0, 3720, id="an hour in the future"),
-        pytest.param(5000, 1 << 30, 223, id="large"),
-        pytest.param(0, 0, ABOVE_EVERY_TTL, id="unknown"),
+        pytest.param(9000, None, 0, 120, id="just taken"),
+        pytest.param(1800, None, 0, 7320, id="two hours old"),
+        pytest.param(12600, None, 0, 3720, id="an hour in the future"),
+        pytest.param(9000, None, 1 << 30, 223, id="large"),
+        pytest.param(None, 8900, 0, 3720, id="new file"),
+        pytest.param(None, 1800, 0, 7320, id="old file"),
+        pytest.param(None, 0, 0, 9120, id="file from the epoch"),
+        pytest.param(None, 10**9, 0, 3720, id="file from the future"),
+        pytest.param(8700, 8900, 0, 420, id="recent proof"),
+        pytest.param(8700, 1800, 0, 420, id="recent proof for an idle member"),
+        pytest.param(1800, 8900, 0, 3720, id="written long after the proof"),
+        pytest.param(None, None, 0, 3720, id="unknown"),
     ],
 )
-def test_lease_must_outlast_the_age_and_the_restore(current_at, size, expected):
-    assert leases.min_lease_ttl(current_at, 5000, size) == expected
+def test_lease_must_outlast_the_age_and_the_restore(current_at, written_at, size, expected):
+    assert leases.min_lease_ttl({"current_at": current_at, "written_at": written_at}, 9000, size) == expected
 
 
 @pytest.mark.parametrize(
@@ -43,7 +50,6 @@ def test_lease_must_outlast_the_age_and_the_restore(current_at, size, expected):
     [
         (200, "1 key. It revokes the leases with a TTL below 200 s, which may have expired."),
         (201, "5 keys. It revokes the leases with a TTL below 201 s, which may have expired."),
-        (ABOVE_EVERY_TTL, "15 keys. It revokes all leases, because the age of the data is unknown."),
     ],
 )
 def test_plan_counts_the_keys_that_are_deleted(min_ttl, expected):
@@ -52,9 +58,3 @@ def test_plan_counts_the_keys_that_are_deleted(min_ttl, expected):
 
 def test_plan_has_no_note_if_no_key_is_deleted():
     assert leases.plan_text(GROUPS, 30) == ""
-
-
-@pytest.mark.parametrize("min_ttl", [720, ABOVE_EVERY_TTL])
-def test_refusal_of_undecided_leases_names_the_limit(min_ttl):
-    refusal = leases.undecided_leases(2, min_ttl)
-    assert (refusal.code, f"min_lease_ttl: {min_ttl}," in refusal.next_step) == ("leases_may_be_expired", True)

@@ -168,7 +168,6 @@ FROM_ELSEWHERE = {
     "replay_differs",
     "entry_not_committed",
     "revision_too_large",
-    "leases_may_be_expired",
     "rehearsal_failed",
     "restore_interrupted",
     "too_little_room",

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The leases that etcd_snapshot_restore revokes, and the origin that it records."""
 
-import re
+import gzip
+import os
 import shutil
 import struct
 import time
@@ -32,7 +33,8 @@ from tests.unit.plugins.module_utils._module.test_etcd_snapshot_restore import (
 )
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
-TTLS = {1: 3600, 2: 119, 3: 120, 4: 30, 5: 119}
+TTLS = {1: 7200, 2: 119, 3: 120, 4: 30, 5: 119}
+DAY = 86400
 LEASE_OF_KEY = {b"event": 1, b"lock": 2, b"session": 3, b"leader": 5, b"member": 5}
 SNAPSHOT_INDEX = 7
 
@@ -62,12 +64,12 @@ def origin_in(root):
     return parse_origin(read_database(str(root / "data")).origin)
 
 
-def revoked_in(root):
-    """The IDs of the leases that the WAL revokes. All its entries must be committed."""
+def revoked_in(root, uncommitted=0):
+    """The IDs of the leases that the WAL revokes. That many entries at its end must be uncommitted."""
     entries = []
     segment = (root / "data/member/wal" / WAL_NAME).read_bytes()
     log = read_wal([(WAL_NAME, [segment])], EntryReader(0, entries.append))
-    assert log.commit == log.last_index
+    assert log.commit == log.last_index - uncommitted
     requests = filter(None, map(data_request, entries))
     return [decode("LeaseRevokeRequest", request["lease_revoke"])["ID"] for request in requests]
 
@@ -79,7 +81,7 @@ def revoked_in(root):
         ({"min_lease_ttl": 0}, [], 0, (0, 0)),
         ({"min_lease_ttl": 60}, [4], 0, (31, 0)),
         ({"min_lease_ttl": 120}, [4, 2, 5], 3, (120, 2)),
-        ({"min_lease_ttl": 10**10, "min_raft_index": 5000}, [4, 2, 5, 3, 1], 5, (3601, 4)),
+        ({"min_lease_ttl": 10**10, "min_raft_index": 5000}, [4, 2, 5, 3, 1], 5, (7201, 4)),
     ],
 )
 def test_short_leases_are_revoked_the_shortest_first(tmp_path, leased, options, revoked, key_count, recorded):
@@ -89,36 +91,64 @@ def test_short_leases_are_revoked_the_shortest_first(tmp_path, leased, options, 
     assert (origin.min_lease_ttl, origin.revoking_revisions) == recorded
 
 
-@pytest.mark.parametrize("state", ["staged", "restored"])
-def test_keys_with_long_leases_need_a_limit(tmp_path, leased, state):
-    assert restore(tmp_path, snapshot=leased, state=state).refusal == "leases_may_be_expired"
-    assert not (tmp_path / "data").exists()
+def aged(path, seconds):
+    os.utime(path, (time.time() - seconds,) * 2)
+    return path
 
 
-def test_advised_limit_covers_the_age_of_the_snapshot(tmp_path, leased):
-    dated = leased.rename(tmp_path / time.strftime("%Y-%m-%dT%H-%M-%SZ.db", time.gmtime(time.time() - 600)))
-    (limit,) = re.findall(r"min_lease_ttl: (\d+)", restore(tmp_path, snapshot=dated)["refusal"]["next_step"])
-    restore(tmp_path, snapshot=dated, min_lease_ttl=limit)
-    assert revoked_in(tmp_path) == [4, 2, 5, 3]
+def name_for_age(seconds):
+    return time.strftime("%Y-%m-%dT%H-%M-%SZ.db", time.gmtime(time.time() - seconds))
 
 
-def test_restored_member_needs_no_limit(tmp_path, leased):
-    restore(tmp_path, snapshot=leased, min_lease_ttl=200)
-    assert restore(tmp_path, snapshot=leased)["changed"] is False
+@pytest.mark.parametrize("pack", [bytes, gzip.compress])
+@pytest.mark.parametrize(
+    ("recorded_age", "file_age", "proposed", "key_count"),
+    [(None, 0, [3], 4), (None, DAY, [3, 1], 5), (600, DAY, [3], 4), (DAY, 0, [3, 1], 5)],
+)
+def test_revocations_that_depend_on_the_host_are_only_proposed(
+    tmp_path, leased, pack, recorded_age, file_age, proposed, key_count
+):
+    leased.write_bytes(pack(leased.read_bytes()))
+    if recorded_age:
+        leased = leased.rename(tmp_path / name_for_age(recorded_age))
+    result = restore(tmp_path, snapshot=aged(leased, file_age), accept="later_writes_exist")
+    assert result["revoked_keys"] == key_count
+    assert revoked_in(tmp_path, uncommitted=len(proposed)) == [4, 2, 5, *proposed]
 
 
-def test_short_leases_need_no_limit(tmp_path, monkeypatch):
-    monkeypatch.delitem(LEASE_OF_KEY, b"event")
-    monkeypatch.delitem(LEASE_OF_KEY, b"session")
-    restore(tmp_path, snapshot=with_leases(tmp_path / "short.db", DATABASE))
-    assert revoked_in(tmp_path) == [4, 2, 5]
+def test_hosts_that_find_other_ages_get_the_same_database_and_cluster(tmp_path, leased):
+    first = restore(tmp_path / "n1", snapshot=leased, name="n1")
+    second = restore(tmp_path / "n2", snapshot=aged(leased, DAY), name="n2")
+    assert first["cluster_id"] == second["cluster_id"]
+    assert len({(tmp_path / name / "data/member/snap/db").read_bytes() for name in ("n1", "n2")}) == 1
+
+
+@pytest.mark.parametrize("options", [{}, {"min_lease_ttl": 200}])
+def test_restored_member_stays_when_more_leases_expire(tmp_path, leased, options):
+    restore(tmp_path, snapshot=leased, **options)
+    assert restore(tmp_path, snapshot=aged(leased, DAY))["changed"] is False
+
+
+@pytest.mark.parametrize(("first", "second", "proposed"), [(0, 600, [3]), (0, DAY, [3, 1]), (DAY, 0, [3])])
+def test_data_is_staged_again_if_other_leases_have_expired(tmp_path, leased, first, second, proposed):
+    restore(tmp_path, snapshot=aged(leased, first), state="staged")
+    assert restore(tmp_path, snapshot=aged(leased, second), state="staged").changed is (DAY in (first, second))
+    restore(tmp_path, snapshot=leased)
+    assert revoked_in(tmp_path, uncommitted=len(proposed)) == [4, 2, 5, *proposed]
+
+
+def test_restore_that_was_killed_between_its_renames_is_finished_when_more_leases_have_expired(tmp_path, leased):
+    restore(tmp_path, snapshot=leased, wal_dir=tmp_path / "wal", state="staged")
+    (tmp_path / "data/member.new").rename(tmp_path / "data/member")
+    assert restore(tmp_path, snapshot=aged(leased, DAY), wal_dir=tmp_path / "wal")["kept"] == []
+    assert os.listdir(tmp_path / "wal") == [WAL_NAME]
 
 
 @pytest.mark.parametrize(
     ("options", "is_staged_again"),
     [
-        ({"min_lease_ttl": 3600}, False),
-        ({"min_lease_ttl": 3601}, True),
+        ({"min_lease_ttl": 7200}, False),
+        ({"min_lease_ttl": 7201}, True),
         ({"min_lease_ttl": 200, "origin": {"replaces": {"c1": 9}}}, True),
     ],
 )
@@ -145,7 +175,7 @@ def test_revocations_do_not_count_as_use_of_the_password(tmp_path, protected, ap
 
 def test_plan_gets_the_key_count_for_each_ttl(leased):
     groups = read_contents(str(leased), str(leased), None)["leases"]
-    assert groups == [{"ttl": 119, "key_count": 3}, {"ttl": 120, "key_count": 1}, {"ttl": 3600, "key_count": 1}]
+    assert groups == [{"ttl": 119, "key_count": 3}, {"ttl": 120, "key_count": 1}, {"ttl": 7200, "key_count": 1}]
 
 
 @pytest.mark.option("origin")
