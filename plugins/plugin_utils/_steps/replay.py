@@ -12,7 +12,7 @@ from ...module_utils._core.backup.point_in_time import END, Choice
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import deletions, earlier_restores, later_states, replay, restoration, revision
-from ...module_utils._core.role.data.new_origin import replayed_time, replayed_time_text
+from ...module_utils._core.role.data.new_origin import replayed_time_text, replayed_times
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.hosts import STAGED
 from ...module_utils._formats.raft.bootstrap_files import BUMP
@@ -22,7 +22,7 @@ from ...module_utils._operations.restore.logged_password import match_after_writ
 from .._call import Call
 from .._scope import EACH_HOST, QUERY_HOST, reads
 from .._step import End, Result, Step
-from . import increments, later_writes, plan, restore_source, snapshot_files, wal
+from . import increments, later_writes, plan, restore_plan, restore_source, snapshot_files, wal
 
 
 @reads(EACH_HOST)
@@ -164,6 +164,7 @@ def _find_replayed_snapshot(step: Step, sha256: str, cluster_id: str) -> Result:
         description = restore_source.describe_on_host(step, file, step.run.snapshot["snapshot"]["path"], required=False)
         if description and description["snapshot"]["sha256"] == sha256:
             description["current_at"] = step.run.snapshot_contents["current_at"]
+            description["written_at"] = step.run.snapshot_contents["written_at"]
             description["time"] = f"entry {description['raft_index']}"
             return _replay_result(step.run, description, notes="", verification="")
     return step.refuse(earlier_restores.lost_result_refusal(cluster_id))
@@ -174,8 +175,8 @@ def _replay_wal(step: Step, choice: Choice, listing: str) -> Result:
     run = step.run
     used_wal, file, result = wal.replay(step, choice)
     description = restore_source.description_of(step, result, file, run.snapshot["snapshot"]["path"])
-    description["current_at"] = replayed_time(run, choice, used_wal)
-    description["time"] = replayed_time_text(run, choice, description["current_at"])
+    description.update(replayed_times(run, choice, used_wal, restore_plan.quorum_time(step, used_wal.log)))
+    description["time"] = replayed_time_text(run, choice, used_wal, description["current_at"])
     step.require(earlier_restores.check_unrecorded(run, used_wal, description["snapshot"]["revision"], BUMP))
     if run.options["restore_until"] == END:
         later_writes.require_complete(step, later_states.with_replayed_users(run, choice, description))
