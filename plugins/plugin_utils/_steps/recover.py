@@ -11,7 +11,6 @@ from ...module_utils._core.backup.recovery import START
 from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, QUORUM_ALIVE, Refusal
 from ...module_utils._core.role.data import disposal, later_states, restoration
-from ...module_utils._core.role.data.new_origin import survivor_time
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import conditions, host_prerequisites
 from ...module_utils._core.role.run.names import check_survivor_name
@@ -152,8 +151,8 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
     # The members are stopped for the final one, so only the trial is read for the plan.
     if is_trial:
         database = read_contents(file, file, stored_key_count(file))
-        contents = restore_plan.describe_contents(step, result["snapshot"], database, file)
-        contents["current_at"] = survivor_time(survivor)
+        described = restore_plan.describe_contents(step, result["snapshot"], database, file)
+        contents: Result = {**described, **restore_plan.survivor_times(step)}
     else:
         contents = run.snapshot_contents
     return {**contents, **result, "file": file}

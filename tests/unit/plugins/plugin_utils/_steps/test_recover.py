@@ -90,7 +90,7 @@ def test_a_recovery_resumes_without_a_response_only_if_it_starts_the_members(act
 def test_the_trial_rehearses_the_survivors_data(snapshot):
     answer = {"snapshot": {"path": str(snapshot)}}
     step = play("recover.save_survivor", recovering(backup_dir="/b").context(), {"is_trial": True}, etcd_backup=answer)
-    (call,) = step.calls
+    (call,) = step.all("etcd_backup")
     assert (call.host, call.args["rehearse_with"], step.result["key_count"]) == ("h2", "/usr/bin/etcd", 3)
     assert play("recover.save_survivor", recovering().context()).outcome == "invalid_variable"
 
