@@ -199,7 +199,8 @@ def leases(cluster: Cluster) -> list[int]:
 
 def record_of(cluster: Cluster, host: Member) -> int:
     """The ID of the lease that records the registration of this host."""
-    return registrations.lease_id(cluster.registered(host)["ID"], (host.peer_url,))
+    cluster_id = cluster.leader.status()["cluster_id"]
+    return registrations.lease_id(cluster_id, cluster.registered(host)["ID"], (host.peer_url,))
 
 
 def writable(cluster: Cluster) -> bool:

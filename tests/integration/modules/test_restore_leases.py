@@ -17,8 +17,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
     read_database,
     read_database_file,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.member.registry import Registry
 
 from etcd_testbed import Cluster, releases, waiting
+from tests.integration.modules.driver import ensure, leases
 from tests.integration.modules.restoring import restored, save
 from tests.integration.modules.test_restore import start
 from tests.support.differences import oldest_and_newest, one_of_each_minor
@@ -141,6 +143,35 @@ def test_members_whose_copies_have_other_ages_revoke_the_same_leases(version, ag
             member.kill()
         start(cluster.members)
         assert [keys_on(member) for member in cluster.members] == [{*kept, "later"}] * 3
+
+
+@pytest.mark.parametrize("is_killed", [False, True])
+def test_the_record_of_a_join_names_no_member_of_the_restored_cluster(is_killed, tmp_path, monkeypatch):
+    with Cluster(1, strict=False) as cluster:
+        (member,) = cluster.members
+        host = cluster.spare()
+        with monkeypatch.context() as patch:
+            if is_killed:
+                # The record then has no member ID yet.
+                patch.setattr(Registry, "confirm", lambda *_arguments: None)
+            assert ensure(cluster, host).changed
+
+        def removal_by_name():
+            return ensure(cluster, name=host.name, state="absent", check_mode=True)
+
+        assert removal_by_name().planned == ["remove"]
+        (record,) = leases(cluster)
+        snapshot = save(cluster, tmp_path / "joining.db")
+        member.kill()
+        options = {"initial_cluster": {member.name: [member.peer_url]}, "accept": ["later_writes_exist"]}
+        result = restored(snapshot, member.data_dir, member.name, replace=True, **options)
+        start([member])
+        assert (leases(cluster), result["revoked_keys"], cluster.revision()) == ([record], 0, result["revision"])
+
+        cluster.etcdctl("member", "add", "other", "--learner", f"--peer-urls={host.peer_url}")
+        with_record = removal_by_name()
+        member.gateway.call("/lease/revoke", {"ID": record})
+        assert (with_record.changed, with_record.refusal) == (False, removal_by_name().refusal)
 
 
 @pytest.mark.parametrize("version", oldest_and_newest("3.4"))

@@ -4,8 +4,9 @@
 """The record of a join: the name and the peer URLs with which this collection has registered a member.
 
 etcd stores no name for a member until its first start. The record is a lease, so it needs no key and changes no
-revision. A lease holds only two numbers: its ID is a digest of the member's ID and peer URLs, and its TTL is a digest
-of the name. So a record does not apply to a member that was added again, or whose peer URLs have changed.
+revision. A lease holds only two numbers: its ID is a digest of the cluster's ID and the member's ID and peer URLs, and
+its TTL is a digest of the name. So a record does not apply to a member that was added again, or whose peer URLs have
+changed, nor in a cluster that is restored from a backup with the record.
 """
 
 from __future__ import annotations
@@ -23,9 +24,10 @@ _LEASE_ID_BITS = 63
 _NAME_BITS = 22
 
 
-def lease_id(member_id: int, peer_urls: tuple[str, ...]) -> int:
+def lease_id(cluster_id: int, member_id: int, peer_urls: tuple[str, ...]) -> int:
     """Returns the ID of the lease that records the registration of a member."""
-    return _digest(" ".join(("quorum.etcd", f"{member_id:x}", *sorted(comparable_urls(peer_urls)))), _LEASE_ID_BITS)
+    parts = ("quorum.etcd", f"{cluster_id:x}", f"{member_id:x}", *sorted(comparable_urls(peer_urls)))
+    return _digest(" ".join(parts), _LEASE_ID_BITS)
 
 
 def lease_ttl(name: str) -> int:

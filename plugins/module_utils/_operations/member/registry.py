@@ -37,7 +37,7 @@ class Registry:
             return cluster
         with suppress(EtcdError):
             for member in members:
-                for lease in _leases_of(member):
+                for lease in _leases_of(cluster, member):
                     ttl = endpoint.lease_ttl(lease)
                     if ttl:
                         self._ttl_by_lease[lease] = ttl
@@ -46,13 +46,13 @@ class Registry:
 
     def announce(self, cluster: Cluster, addition: Step) -> None:
         """Records an addition before it is sent, so that a killed run leaves no member without a record."""
-        self._write(cluster, lease_id(UNASSIGNED_ID, addition.peer_urls), lease_ttl(addition.name))
+        self._write(cluster, lease_id(cluster.cluster_id, UNASSIGNED_ID, addition.peer_urls), lease_ttl(addition.name))
 
     def confirm(self, cluster: Cluster, member: Member, name: str) -> None:
         """Ties the record of a member that has not started to its ID, and to the name with which it will start."""
         if member.is_started or not has_registered_urls(cluster, member):
             return
-        assigned, unassigned = _leases_of(member)
+        assigned, unassigned = _leases_of(cluster, member)
         ttl = lease_ttl(name) if name else cluster.registration_ttls[member.member_id]
         self._write(cluster, assigned, ttl)
         if assigned in self._ttl_by_lease:
@@ -60,7 +60,7 @@ class Registry:
 
     def prune(self, cluster: Cluster) -> None:
         """Deletes the known records that belong to no joining member."""
-        in_use = {lease for member in filter(is_joining, cluster.members) for lease in _leases_of(member)}
+        in_use = {lease for member in filter(is_joining, cluster.members) for lease in _leases_of(cluster, member)}
         for lease in set(self._ttl_by_lease) - in_use:
             self._delete(cluster, lease)
 
@@ -89,6 +89,7 @@ class Registry:
         return self._pool.voter_endpoint(cluster)
 
 
-def _leases_of(member: Member) -> tuple[int, int]:
+def _leases_of(cluster: Cluster, member: Member) -> tuple[int, int]:
     """Returns the IDs of the leases that record a member after and before its addition."""
-    return lease_id(member.member_id, member.peer_urls), lease_id(UNASSIGNED_ID, member.peer_urls)
+    assigned = lease_id(cluster.cluster_id, member.member_id, member.peer_urls)
+    return assigned, lease_id(cluster.cluster_id, UNASSIGNED_ID, member.peer_urls)

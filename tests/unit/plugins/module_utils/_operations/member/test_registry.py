@@ -14,11 +14,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.registrati
 
 from tests.unit.plugins.module_utils._module.scripted_tasks import run_task
 
-from ..scripted_cluster import LOST, ScriptedCluster, client_url, peer_url
+from ..scripted_cluster import CLUSTER_ID, LOST, ScriptedCluster, client_url, peer_url
 
 etcd_member = partial(run_task, "etcd_member")
 URLS = [peer_url(4)]
-RECORD = {lease_id(4, URLS): lease_ttl("new")}
+RECORD = {lease_id(CLUSTER_ID, 4, URLS): lease_ttl("new")}
 
 
 class Killed(BaseException):
@@ -43,7 +43,7 @@ def removal(cluster, name):
 
 def test_the_record_is_the_same_in_every_release():
     urls = ["HTTP://10.0.0.4:2380/", "http://10.0.0.14:2380"]
-    assert (lease_id(0x8E9E05C52164694D, urls), lease_ttl("etcd4")) == (3126718400096678152, 5022630)
+    assert (lease_id(0xC1, 0x8E9E05C52164694D, urls), lease_ttl("etcd4")) == (7130960323020480574, 5022630)
 
 
 @pytest.mark.parametrize("responses", [(), (LOST,), (errors.UNHEALTHY_CLUSTER,)])
@@ -66,6 +66,15 @@ def test_a_run_that_is_killed_after_the_addition_leaves_a_record_that_the_next_r
     assert (removal(cluster, "new"), removal(cluster, "old")) == (["remove"], [])
     assert not etcd_member(cluster, peer_urls=URLS).changed
     assert cluster.leases == RECORD
+
+
+@pytest.mark.parametrize("member_id", [0, 4])
+def test_a_record_from_the_backup_of_another_cluster_names_no_member(member_id):
+    cluster = ScriptedCluster(3)
+    cluster.add(tuple(URLS))
+    without_record = (removal(cluster, "new"), removal(cluster, "old"))
+    cluster.leases[lease_id(CLUSTER_ID + 1, member_id, URLS)] = lease_ttl("old")
+    assert (removal(cluster, "new"), removal(cluster, "old")) == without_record
 
 
 @pytest.mark.parametrize("response", [errors.PERMISSION_DENIED, errors.NOT_ENOUGH_STARTED])
