@@ -41,6 +41,7 @@ options:
   root_password:
     description:
       - The password for the V(root) user. The module logs in with it and ignores O(username) and O(password).
+      - A new password can have at most 72 bytes.
     type: str
     required: true
 seealso:

@@ -187,7 +187,8 @@ options:
         type: dict
   root_password:
     description:
-      - The password that root must have in the new cluster. It must be the same for all members.
+      - The password that root must have in the new cluster. It must be the same for all members. Unless root has it in
+        the snapshot, it can have at most 72 bytes.
       - If authentication is disabled in the snapshot, it is enabled in the restored data, and root gets this password.
         Clients then need a user, which M(quorum.etcd.etcd_user) creates.
       - If the snapshot has authentication and another password, the module refuses with V(root_password_unknown),

@@ -15,6 +15,7 @@ from .._core.backup import leases, restore_password
 from .._core.backup.origin import Origin, replaced_by_snapshot
 from .._core.backup.restore_checks import check_revision_bump, check_snapshot_version, check_unique_addresses
 from .._core.backup.snapshots import Snapshot
+from .._core.deploy.authentication import check_new_root_password
 from .._core.records.snapshots import LoggedMember, Restored
 from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
@@ -147,6 +148,8 @@ def restore_member(
             plan = _plan_member(snapshot, opened, goal, passwords)
             request = RestoreRequest(plan.member, layout, replace, rehearse_with)
             is_restored = request.is_restored_in(inspect_data_dir(layout.data_dir, layout.wal_dir))
+            if not is_restored:
+                _require_safe_member(plan.member, passwords)
             if not (is_restored or codes.LATER_WRITES_EXIST in accept):
                 require_latest(os.path.abspath(snapshot), opened, layout.data_dir)
             operation = stage if state == "staged" else restore
@@ -168,6 +171,13 @@ def _require_valid(goal: _Goal) -> None:
             Refusal(codes.VERSION_UNSUPPORTED, message, f"Set release to a version such as {EXAMPLE_VERSION}.")
         )
     refusal = check_unique_addresses(goal.members)
+    if refusal:
+        raise Refused(refusal)
+
+
+def _require_safe_member(member: NewMember, passwords: _Passwords) -> None:
+    """Raises Refused if the member would get a password that bcrypt has cut."""
+    refusal = check_new_root_password(passwords.wanted()) if member.root_hash else None
     if refusal:
         raise Refused(refusal)
 

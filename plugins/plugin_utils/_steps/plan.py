@@ -9,6 +9,7 @@ import time
 import typing as t
 
 from ...module_utils._core.backup import leases
+from ...module_utils._core.deploy.authentication import check_new_root_password
 from ...module_utils._core.records.disposal import Disposal
 from ...module_utils._core.records.steps import Planned
 from ...module_utils._core.refusals.refusal import WOULD_REPLACE_DATA, Refusal
@@ -108,6 +109,9 @@ def _request_plan(step: Step) -> Data:
         raise
     if plan["restore"]:
         _check_snapshot(step)
+    # Otherwise the new cluster would be left running without authentication.
+    if plan["bootstrap"] and conditions.ensures_authentication(run):
+        _require_for_plan(step, [check_new_root_password(run.root_password)])
     return plan
 
 
@@ -117,12 +121,17 @@ def _check_snapshot(step: Step) -> None:
     verdicts: list[Refusal | bool | None] = [restoration.replaces_password(run), restoration.check_api_servers(run)]
     if not quota.may_exceed(run, restored_cluster_id(run)):
         verdicts.append(quota.check_snapshot(run))
+    _require_for_plan(step, verdicts)
+    if quota.exceeded_text(run):
+        step.warn(quota.exceeded_text(run))
+
+
+def _require_for_plan(step: Step, verdicts: t.Iterable[Refusal | bool | None]) -> None:
+    """Discards the planned changes and refuses, if any of the verdicts is a refusal."""
     refusals = [verdict for verdict in verdicts if isinstance(verdict, Refusal)]
     if refusals:
         step.discard_changes()
         step.require(refusals)
-    if quota.exceeded_text(run):
-        step.warn(quota.exceeded_text(run))
 
 
 @reads(QUERY_HOST)

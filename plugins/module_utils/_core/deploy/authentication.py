@@ -64,8 +64,23 @@ class AuthenticationPlan:
     warnings: tuple[str, ...] = ()
 
 
-def plan_authentication(state: Authentication, accept: t.Container[str]) -> AuthenticationPlan | Refusal:
-    """Plans enabling authentication with a known root password."""
+def check_new_root_password(password: str) -> Refusal | None:
+    """Refuses to give root a password that bcrypt would cut. One that root already has needs no check."""
+    if len(password.encode("utf-8", "replace")) <= MAX_PASSWORD_BYTES:
+        return None
+    return Refusal(
+        codes.LIMIT_EXCEEDED,
+        f"the new root password is longer than etcd's limit of {MAX_PASSWORD_BYTES} bytes",
+        advise("Set {} to a shorter one.", terms.option("root_password")),
+    )
+
+
+def plan_authentication(state: Authentication, password: str, accept: t.Container[str]) -> AuthenticationPlan | Refusal:
+    """Plans enabling authentication with this root password."""
+    sets_password = state.has_other_password or not state.is_enabled
+    refusal = check_new_root_password(password) if sets_password else None
+    if refusal:
+        return refusal
     if state.is_enabled:
         steps = []
         if state.has_other_password:

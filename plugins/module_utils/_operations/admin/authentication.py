@@ -60,7 +60,7 @@ class _EnableAuthentication(AuthChange[Authentication, AuthenticationPlan]):
         return Authentication(is_enabled, users, endpoint.role_list(), root_roles, revision, has_other_password)
 
     def _plan(self, state: Authentication) -> AuthenticationPlan | Refusal:
-        return plan_authentication(state, self._accept)
+        return plan_authentication(state, self._pool.connection.password or "", self._accept)
 
     def _expected_state(self, state: Authentication) -> Authentication:
         return authentication.state_after_enabling(state)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ...backup import recovery, restore_password
+from ...deploy.authentication import check_new_root_password
 from ...output.lines import table, wrap
 from ...records.cluster import Membership, PlanData
 from ...records.disposal import Disposal
@@ -79,9 +80,12 @@ def comparison_text(run: Run, replaced: Column | None) -> str:
 def replaces_password(run: Run) -> bool | Refusal:
     """Returns whether a restore replaces the snapshot's root password with etcd_cluster_root_password.
 
-    Returns a refusal instead if the role would be unable to log in to the restored cluster.
+    Returns a refusal instead if the role would be unable to log in to the restored cluster, or to set that password.
     """
-    return restore_password.replaces_password(run.snapshot_contents["root_login"], is_reset_confirmed(run))
+    verdict = restore_password.replaces_password(run.snapshot_contents["root_login"], is_reset_confirmed(run))
+    if verdict is not True:
+        return verdict
+    return check_new_root_password(run.root_password) or True
 
 
 def access_text(run: Run) -> str:

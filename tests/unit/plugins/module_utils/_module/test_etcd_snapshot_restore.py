@@ -222,6 +222,22 @@ def test_nothing_else_allows_a_new_password(tmp_path, protected, options):
     assert not (tmp_path / "data").exists()
 
 
+@in_both_modes
+@pytest.mark.parametrize("options", [{}, {"previous_root_password": SAVED_PASSWORD}, {"reset_root_password": True}])
+def test_new_password_that_bcrypt_would_cut_is_refused(tmp_path, protected, options, check_mode):
+    options = {**options, "snapshot": protected if options else SNAPSHOT}
+    refused = restore(tmp_path, root_password="é" * 36 + "x", check_mode=check_mode, **options)
+    assert (refused.refusal, (tmp_path / "data").exists()) == ("limit_exceeded", False)
+    assert restore(tmp_path, root_password="é" * 36, **options)["root_password_replaced"]
+
+
+def test_long_password_that_the_data_already_has_keeps_working(tmp_path):
+    restore(tmp_path / "first", root_password="x" * 72)
+    assert restore(tmp_path / "first", root_password="x" * 80)["was_in_place"]
+    database = tmp_path / "first/data/member/snap/db"
+    assert restore(tmp_path, snapshot=database, skip_hash_check=True, root_password="x" * 80).changed
+
+
 @pytest.mark.option("root_password_file")
 @pytest.mark.parametrize(("given", "password"), [(None, NEW_PASSWORD), ("given-4711", "given-4711")])
 def test_password_file_applies_without_a_password(tmp_path, protected, given, password):

@@ -75,6 +75,28 @@ def test_a_restore_of_a_snapshot_with_an_unknown_password_is_refused():
     assert (step.outcome, step.result["changed"]) == ("root_password_unknown", False)
 
 
+@pytest.mark.parametrize("entry_point", ["restore", "recover"])
+def test_a_restore_does_not_set_a_password_that_bcrypt_would_cut(entry_point):
+    run = restoring(entry_point, root_login="disabled")
+    run.shared["root_password"] = "x" * 73
+    step = play("plan.cluster", run.context(), cluster_plan=RESTORE)
+    assert (step.outcome, step.result["changed"]) == ("limit_exceeded", False)
+
+
+def test_a_restore_keeps_a_long_password_that_the_snapshot_has():
+    run = restoring(root_login="current")
+    run.shared["root_password"] = "x" * 73
+    assert not play("plan.cluster", run.context(), cluster_plan=RESTORE).result.get("failed")
+
+
+@pytest.mark.parametrize(("bootstrap", "is_refused"), [(["n1", "n2", "n3"], True), ([], False)])
+def test_no_cluster_is_created_for_a_password_that_bcrypt_would_cut(bootstrap, is_refused):
+    run = with_password(Run())
+    run.shared["root_password"] = "x" * 73
+    step = play("plan.cluster", run.context(), cluster_plan=planning(bootstrap=bootstrap))
+    assert (step.outcome == "limit_exceeded") is is_refused
+
+
 @pytest.mark.parametrize(("directories", "is_compared"), [(["/data/member"], True), ([], False)])
 def test_a_restore_without_consent_compares_the_snapshot_with_the_data(directories, is_compared):
     run = restoring()

@@ -65,12 +65,12 @@ CASES = {
 @pytest.mark.parametrize("case", CASES)
 def test_plan_or_refusal(case):
     seen, accept, expected = CASES[case]
-    verdict = plan_authentication(Authentication(**{"is_enabled": False, **seen}), accept)
+    verdict = plan_authentication(Authentication(**{"is_enabled": False, **seen}), "secret", accept)
     assert (verdict.code if isinstance(verdict, Refusal) else verdict.steps) == expected
 
 
 def test_accepted_refusal_becomes_a_warning():
-    verdict = plan_authentication(Authentication(False, ("root",), revision=2), BOTH)
+    verdict = plan_authentication(Authentication(False, ("root",), revision=2), "secret", BOTH)
     assert isinstance(verdict, AuthenticationPlan)
     assert [warning.split(":")[0] for warning in verdict.warnings] == [f"Accepted {LOCKS_OUT}", f"Accepted {UNKNOWN}"]
 
@@ -79,10 +79,24 @@ def test_accepted_refusal_becomes_a_warning():
     ("users", "words"), [((), "it has no users for them"), (("app", "backup", "root"), "its users are app, backup")]
 )
 def test_lockout_refusal_lists_existing_users(users, words):
-    verdict = plan_authentication(Authentication(False, users, revision=9), {UNKNOWN})
+    verdict = plan_authentication(Authentication(False, users, revision=9), "secret", {UNKNOWN})
     assert isinstance(verdict, Refusal)
     assert verdict.message.endswith(words)
     assert "revision 9" in verdict.message
+
+
+@pytest.mark.parametrize(
+    ("state", "password", "is_refused"),
+    [
+        (Authentication(False), "é" * 36, False),
+        (Authentication(False), "é" * 36 + "x", True),
+        (Authentication(True, has_other_password=True), "x" * 73, True),
+        (Authentication(True), "x" * 73, False),
+    ],
+)
+def test_only_a_new_password_must_fit_bcrypt(state, password, is_refused):
+    verdict = plan_authentication(state, password, BOTH)
+    assert (isinstance(verdict, Refusal) and verdict.code == "limit_exceeded") is is_refused
 
 
 def test_diff():
@@ -96,7 +110,7 @@ def test_diff():
 def test_another_password_is_replaced_only_in_the_expected_cluster():
     state = Authentication(True, ("root",), has_other_password=True)
     assert (
-        plan_authentication(state, ())
+        plan_authentication(state, "secret", ())
         == plan_password_reset(state, "c1", "c1")
         == AuthenticationPlan((SET_ROOT_PASSWORD,))
     )
