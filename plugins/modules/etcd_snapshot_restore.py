@@ -127,7 +127,10 @@ options:
     description:
       - The new cluster starts at this revision if O(bump_revision) gives a lower one. Set it well above the revision of
         the cluster that is replaced, which an earlier restore may have raised.
-      - It must be the same for all members. It changes neither the IDs nor a member that is already restored.
+      - If the replaced database has a higher revision than the new one, the module refuses with V(revision_too_large),
+        and names the value to use. It does not if the snapshot's revision is kept, as with O(bump_revision=0).
+      - It must be the same for all members. It changes neither the IDs nor a restored member whose cluster has started.
+        Until then, a member is restored again if its revision is lower.
     type: int
     default: 0
     version_added: 0.3.0

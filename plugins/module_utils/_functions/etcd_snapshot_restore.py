@@ -13,7 +13,12 @@ import typing as t
 from .._client.auth.password_file import root_login
 from .._core.backup import leases, restore_password
 from .._core.backup.origin import Origin, replaced_by_snapshot
-from .._core.backup.restore_checks import check_revision_bump, check_snapshot_version, check_unique_addresses
+from .._core.backup.restore_checks import (
+    check_revision_bump,
+    check_revision_rises,
+    check_snapshot_version,
+    check_unique_addresses,
+)
 from .._core.backup.snapshots import Snapshot
 from .._core.deploy.authentication import check_new_root_password
 from .._core.records.snapshots import LoggedMember, Restored
@@ -149,7 +154,7 @@ def restore_member(
             request = RestoreRequest(plan.member, layout, replace, rehearse_with)
             is_restored = request.is_restored_in(inspect_data_dir(layout.data_dir, layout.wal_dir))
             if not is_restored:
-                _require_safe_member(plan.member, passwords)
+                _require_safe(request, passwords)
             if not (is_restored or codes.LATER_WRITES_EXIST in accept):
                 require_latest(os.path.abspath(snapshot), opened, layout.data_dir)
             operation = stage if state == "staged" else restore
@@ -175,9 +180,13 @@ def _require_valid(goal: _Goal) -> None:
         raise Refused(refusal)
 
 
-def _require_safe_member(member: NewMember, passwords: _Passwords) -> None:
-    """Raises Refused if the member would get a password that bcrypt has cut."""
+def _require_safe(request: RestoreRequest, passwords: _Passwords) -> None:
+    """Raises Refused if the member would get a password that bcrypt has cut, or a lower revision than it had."""
+    member = request.member
     refusal = check_new_root_password(passwords.wanted()) if member.root_hash else None
+    replaced = read_database_file(request.layout.database) if request.may_replace else None
+    if replaced and not refusal:
+        refusal = check_revision_rises(member.snapshot.revision or 0, member.revision, replaced.revision, BUMP)
     if refusal:
         raise Refused(refusal)
 
@@ -263,10 +272,8 @@ def _new_root_hash(passwords: _Passwords, password_match: str, stored: bytes | N
 
 def _has_another_password(database: str, member: NewMember) -> bool:
     """Returns whether root's password differs from the member's in a restored database that has had no writes yet."""
-    content = read_database_file(database)
     # Once the member has applied a later entry, the password may have been changed through etcd.
-    initial_indexes = range(member.cluster.raft_index, member.cluster.raft_index + len(member.revoked_leases) + 1)
-    if content is None or content.problems or (content.consistent_index or 0) not in initial_indexes:
+    if member.unused_revision(database) is None:
         return False
     return read_root_hash(database) != member.restored_root_hash()
 

@@ -12,6 +12,7 @@ import errno
 import hashlib
 import json
 import os
+import re
 import shutil
 import subprocess
 import urllib.request
@@ -106,6 +107,48 @@ def watched_from(revision: int, member: Member) -> list[str]:
         f"canceled: {one['compact_revision']}" if one.get("canceled") else "created" * one.get("created", 0)
         for one in told
     ]
+
+
+def test_an_older_snapshot_does_not_lower_the_revision_of_a_restored_cluster(tmp_path):
+    with Cluster(3) as cluster:
+        snapshots = {}
+        for day in ("monday", "tuesday"):
+            cluster.put("day", day)
+            cluster.wait_settled()
+            snapshots[day] = save(cluster, tmp_path / f"{day}.db")
+        urls = {member.name: [member.peer_url] for member in cluster.members}
+
+        def restore(member, day, **options):
+            options.update(initial_cluster=urls, replace=True, accept=["later_writes_exist"])
+            return restored(snapshots[day], member.data_dir, member.name, **options)
+
+        for member in cluster.members:
+            member.kill()
+            restore(member, "tuesday")
+        start(cluster.members)
+        seen = cluster.put("day", "wednesday")
+        cluster.wait_settled()
+        for member in cluster.members:
+            member.stop()
+
+        # A host with a new disk cannot know the revision.
+        emptied, *others = cluster.members
+        emptied.wipe()
+        assert restore(emptied, "monday")["revision"] < seen
+        advised = set()
+        for member in others:
+            with pytest.raises(Refused) as refused:
+                restore(member, "monday")
+            advised.update(re.findall(r"min_revision: (\d+)", refused.value.refusal.next_step))
+        (revision,) = map(int, advised)
+        assert all(restore(member, "monday", min_revision=revision)["changed"] for member in cluster.members)
+        start(cluster.members)
+
+        assert cluster.get("day") == "monday"
+        for member in cluster.members:
+            assert watched_from(seen + 1, member) == ["created", f"canceled: {revision}"]
+        cluster.put("day", "thursday")
+        assert not any(restore(member, "monday", min_revision=revision)["changed"] for member in cluster.members)
 
 
 def start(members: list[Member]) -> None:

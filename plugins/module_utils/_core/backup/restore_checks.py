@@ -84,6 +84,39 @@ def check_revision_bump(revision: int, bump: int) -> Refusal | None:
     )
 
 
+def revision_above(snapshot: int, known: t.Iterable[int | None], bump: int) -> int:
+    """Returns a revision well above the known ones, at which a snapshot with the revision `snapshot` can start.
+
+    It is that revision plus a multiple of `bump`, so that writes to the old cluster rarely change it.
+    """
+    plausible = [revision for revision in known if revision and _is_plausible(revision, bump)]
+    # Half a bump is reserved for the writes that were not seen: those until the stop, and those of lost members.
+    highest_possible = max([snapshot, *plausible]) + bump // 2
+    bump_count = (highest_possible - snapshot) // bump + 1
+    return snapshot + bump_count * bump
+
+
+def _is_plausible(revision: int, bump: int) -> bool:
+    """Returns whether a restore can start above this revision. A damaged database can have any number."""
+    return revision < MAX_REVISION - 2 * bump
+
+
+def check_revision_rises(snapshot: int, initial: int, replaced: int | None, bump: int) -> Refusal | None:
+    """Refuses to start at the revision `initial` if the replaced data has a higher one.
+
+    A user who keeps the `snapshot`'s own revision has chosen that. The advised revision is a multiple of `bump` above it.
+    """
+    if initial == snapshot or replaced is None or replaced <= initial or not _is_plausible(replaced, bump):
+        return None
+    return Refusal(
+        codes.REVISION_TOO_LARGE,
+        f"the data to replace has the revision {replaced}, but the new cluster would start at {initial}, so watchers "
+        "would miss writes",
+        f"Give all members min_revision: {revision_above(snapshot, [replaced], bump)}, or the highest value that any "
+        "host names. If the new cluster has already started on other hosts, also set a new initial_cluster_token.",
+    )
+
+
 def no_checksum(path: str) -> Refusal:
     return Refusal(
         codes.SNAPSHOT_DAMAGED,

@@ -42,7 +42,11 @@ class RestoreRequest(t.NamedTuple):
 
     def is_restored_in(self, existing: DataDir) -> bool:
         """Returns whether the data directory already contains the restored member."""
-        return existing.state == DATA and (existing.member_id, existing.cluster_id) == self.member.identity
+        if existing.state != DATA or (existing.member_id, existing.cluster_id) != self.member.identity:
+            return False
+        # A host without old data accepts a revision that the others refuse, and must follow when that is raised.
+        revision = self.member.unused_revision(self.layout.database)
+        return revision is None or revision >= self.member.revision
 
 
 class RestoreResult(t.NamedTuple):

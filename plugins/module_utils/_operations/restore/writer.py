@@ -25,6 +25,7 @@ from ..._formats.raft.bootstrap_files import (
     raft_state,
 )
 from ..backup.verification import CHECKSUM_BYTES, DamagedDatabase
+from ..data.database_file import read_database_file
 from ..host.atomic import flush
 from .root_password import read_root_hash, store_root_hash
 
@@ -64,6 +65,14 @@ class NewMember(t.NamedTuple):
 
     def wal_content(self) -> bytes:
         return initial_wal(self.cluster, self.name, self.revoked_leases, self.proposed_leases)
+
+    def unused_revision(self, database: str) -> int | None:
+        """Returns the revision in this member's restored database; None if it is unreadable or has later entries."""
+        content = read_database_file(database)
+        initial_indexes = range(self.cluster.raft_index, self.cluster.raft_index + len(self.revoked_leases) + 1)
+        if content is None or content.problems or (content.consistent_index or 0) not in initial_indexes:
+            return None
+        return content.revision
 
     def restored_root_hash(self) -> bytes | None:
         """Returns the hash of the root password in the restored data; None without authentication. Raises OSError."""

@@ -8,7 +8,7 @@ A watcher that resumes at a future revision gets neither events nor an error, so
 
 from __future__ import annotations
 
-from ...backup.restore_checks import MAX_REVISION
+from ...backup.restore_checks import revision_above
 from ...records.disposal import Disposal
 from ...service.jobs import STATE_DIR
 from ..run.state import Run
@@ -33,10 +33,7 @@ def controller_file(run: Run) -> str:
 
 
 def initial_revision(disposal: Disposal, snapshot: int, cluster_id: str, bump: int) -> int:
-    """Returns the revision at which the restored cluster `cluster_id` starts, which is above every known revision.
-
-    It is the revision `snapshot` plus a multiple of `bump`, so that writes to the old cluster rarely change it.
-    """
+    """Returns the revision at which the restored cluster `cluster_id` starts, which is above every known revision."""
     stored = disposal["found"].values()
     # All members must start alike, also after an interruption. A restore marks its initial revision as compacted.
     already_restored = [data["compacted_revision"] for data in stored if data["cluster_id"] == cluster_id]
@@ -45,12 +42,7 @@ def initial_revision(disposal: Disposal, snapshot: int, cluster_id: str, bump: i
     known: list[int | None] = [*disposal["revisions"]]
     for data in stored:
         known += [data["revision"], *data["past_revisions"]]
-    # A damaged database can have any number.
-    plausible = [revision for revision in known if revision and revision < MAX_REVISION - 2 * bump]
-    # Half a bump is reserved for the writes that were not seen: those until the stop, and those of lost members.
-    highest_possible = max([snapshot, *plausible]) + bump // 2
-    bump_count = (highest_possible - snapshot) // bump + 1
-    return snapshot + bump_count * bump
+    return revision_above(snapshot, known, bump)
 
 
 def initial_raft_index(disposal: Disposal, revision: int, cluster_id: str) -> int:

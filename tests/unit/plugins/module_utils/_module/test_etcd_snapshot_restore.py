@@ -6,6 +6,7 @@
 import gzip
 import hashlib
 import os
+import re
 from pathlib import Path
 
 import pytest
@@ -116,6 +117,49 @@ def test_another_token_or_bump_makes_another_cluster(tmp_path, options):
 )
 def test_revision_is_raised(tmp_path, options, revision):
     assert restore(tmp_path, **options)["revision"] == data_in(tmp_path).revision == revision
+
+
+def restore_tuesday(root):
+    """Restores a snapshot with a higher revision than the sample's."""
+    restore(root / "later", bump_revision=100)
+    options = {"snapshot": root / "later/data/member/snap/db", "skip_hash_check": True}
+    assert restore(root, **options)["revision"] == REVISION + 100 + BUMP
+
+
+def advised_revision(result):
+    assert result.refusal == "revision_too_large"
+    (revision,) = re.findall(r"min_revision: (\d+)", result["refusal"]["next_step"])
+    return int(revision)
+
+
+@in_both_modes
+@pytest.mark.parametrize("state", ["restored", "staged"])
+def test_lower_revision_is_refused_with_the_minimum_to_use(tmp_path, state, check_mode):
+    restore_tuesday(tmp_path)
+    before = read_tree(tmp_path)
+    options = {"replace": True, "accept": "later_writes_exist"}
+    revision = advised_revision(restore(tmp_path, state=state, check_mode=check_mode, **options))
+    assert (revision, read_tree(tmp_path)) == (REVISION + 2 * BUMP, before)
+
+    assert restore(tmp_path, state=state, min_revision=revision, **options).changed
+    assert restore(tmp_path, min_revision=revision, **options)["revision"] == data_in(tmp_path).revision == revision
+    assert restore(tmp_path, min_revision=revision, **options)["was_in_place"]
+    assert restore(tmp_path, **options)["was_in_place"]
+
+
+def test_revision_may_fall_if_the_user_keeps_that_of_the_snapshot(tmp_path):
+    restore_tuesday(tmp_path)
+    assert restore(tmp_path, replace=True, bump_revision=0)["revision"] == REVISION
+
+
+@pytest.mark.parametrize(("has_started", "revision"), [(False, 3 * BUMP), (True, REVISION + BUMP)])
+def test_restored_member_follows_a_raised_minimum_until_its_cluster_has_started(tmp_path, has_started, revision):
+    restore(tmp_path)
+    if has_started:
+        with edit_database(str(tmp_path / "data/member/snap/db")) as database:
+            database.replace(b"meta", {**database.values(b"meta"), b"consistent_index": (1000).to_bytes(8, "big")})
+    assert restore(tmp_path, replace=True, min_revision=3 * BUMP)["was_in_place"] is has_started
+    assert data_in(tmp_path).revision == revision
 
 
 @pytest.mark.option("min_raft_index")

@@ -286,3 +286,20 @@ def test_input_refusals_name_their_subject():
     for code, found in refusals.items():
         assert found.code == code
         assert "/a.db" in found.message
+
+
+@pytest.mark.parametrize(
+    ("initial", "replaced", "advised"),
+    [
+        (1010, 1011, 2010),
+        (1010, 1510, 3010),
+        (1010, 1010, None),
+        (1010, None, None),
+        pytest.param(10, 1011, None, id="not raised"),
+        pytest.param(1010, 2**63, None, id="damaged"),
+    ],
+)
+def test_revision_must_not_fall(initial, replaced, advised):
+    refusal = rules.check_revision_rises(10, initial, replaced, bump=1000)
+    assert (refusal and refusal.code) == (advised and "revision_too_large")
+    assert not refusal or f"min_revision: {advised}," in refusal.next_step
