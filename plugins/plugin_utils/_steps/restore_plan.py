@@ -57,7 +57,7 @@ def describe_contents(
 def quorum_time(step: Step, log: LogData) -> float | None:
     """Returns the current Unix time if the run replays the whole `log` of a cluster that still has quorum."""
     run = step.run
-    is_running = any(other["in_use"] for host in run.everywhere for other in host.logs["logs"])
+    is_running = any(wal["in_use"] for host in run.everywhere for wal in host.logs["logs"])
     if run.options["restore_until"] != END or log["suffix"] or not is_running:
         return None
     status = step.probe(status_call(step.connection).optional())

@@ -135,7 +135,8 @@ def test_members_whose_copies_have_other_ages_revoke_the_same_leases(version, ag
         assert keys_on(late) == kept
         cluster.put("later", "write")
         cluster.wait_settled()
-        assert len({member.gateway.call("/maintenance/hashkv", {})["hash"] for member in cluster.members}) == 1
+        hashes = json.loads(cluster.etcdctl("endpoint", "hashkv", "--cluster", "--write-out=json"))
+        assert [entry["HashKV"]["hash"] for entry in hashes] == [hashes[0]["HashKV"]["hash"]] * 3
         assert len(set(map(origin_on, cluster.members))) == 1
         assert not any(restore(member, 800)["changed"] for member in cluster.members)
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 
 import pytest
 
@@ -14,7 +15,7 @@ from tests.support.site import Site, hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
-TTLS = {"leader": 100, "event": 3600}
+TTLS = {"leader": 100, "event": 3600, "month": 30 * 86400}
 READ_ORIGIN = (
     """grep --text --only-matching '{"cluster_id": [^}]*}[^}]*}' /var/lib/etcd/data/member/snap/db | sort -u"""
 )
@@ -47,18 +48,38 @@ def test_an_interrupted_restore_keeps_its_limit_and_a_recovery_keeps_long_leases
         command = {"restore_from": backup["path"], "forget": "etcd"}
         kill_when(site, "Activate the restored data", "restore", "--forks=1", **command)
 
-        # By the time of the second run, the longer lease has expired too.
+        # By the time of the second run, the longer leases have expired too.
         record = tmp_path / f"{backup['path']}.json"
         record.write_text(json.dumps({**json.loads(record.read_text()), "taken_at": "2020-01-01T00:00:00Z"}))
         site.play("restore", **command)
         assert "deletes 1 key." in site.output
-        assert keys_on_all(site) == ["/app/event"]
+        assert keys_on_all(site) == ["/app/event", "/app/month"]
         origin = origin_on_all(site)
         assert (origin["name"], origin["restored_from"]) == ("etcd", backup["cluster_id"])
         assert (origin["min_lease_ttl"], origin["revoking_revisions"]) == (TTLS["leader"] + 1, 1)
         assert site.changes("restore", **command) == []
 
+        # Nothing shows when the survivor last had quorum, so its data counts as an hour old.
         put_leased_keys(site)
         site.on_all("systemctl stop etcd; rm -r /var/lib/etcd/data/member*", ["n2", "n3"])
         site.play("recover", recover_from="n1")
-        assert keys_on_all(site) == ["/app/event"]
+        assert keys_on_all(site) == ["/app/month"]
+
+
+def test_a_live_quorum_proves_the_age_and_otherwise_the_file_estimates_it(tmp_path):
+    with hosts_with_systemd(tmp_path, "n1") as hosts:
+        site = Site(tmp_path, hosts, backup_before_change=False)
+        site.play("deploy")
+        put_leased_keys(site)
+        backup = next(task.result["snapshot"] for task in site.play("backup") if "snapshot" in task.result)
+        # Like another tool's snapshot, the copy has neither a record nor a dated name.
+        copy = tmp_path / "other" / "snapshot.db"
+        copy.parent.mkdir()
+        shutil.move(tmp_path / backup["path"], copy)
+        site.shell("n1", "etcdctl.sh put /later value")
+
+        site.play("restore", restore_from=str(copy), restore_until="end", forget="etcd")
+        assert keys_on_all(site) == ["/app/event", "/app/month"]
+
+        site.play("restore", restore_from=str(copy), forget="etcd", accept="later_writes_exist")
+        assert keys_on_all(site) == ["/app/month"]
