@@ -104,7 +104,7 @@ def _is_plausible(revision: int, bump: int) -> bool:
 def check_revision_rises(snapshot: int, initial: int, replaced: int | None, bump: int) -> Refusal | None:
     """Refuses to start at the revision `initial` if the replaced data has a higher one.
 
-    A user who keeps the `snapshot`'s own revision has chosen that. The advised revision is a multiple of `bump` above it.
+    A user who keeps the `snapshot`'s own revision has chosen that. The advice adds a multiple of `bump` to it.
     """
     if initial == snapshot or replaced is None or replaced <= initial or not _is_plausible(replaced, bump):
         return None
