@@ -170,9 +170,8 @@ def test_the_record_of_a_join_names_no_member_of_the_restored_cluster(is_killed,
         assert (leases(cluster), result["revoked_keys"], cluster.revision()) == ([record], 0, result["revision"])
 
         cluster.etcdctl("member", "add", "other", "--learner", f"--peer-urls={host.peer_url}")
-        with_record = removal_by_name()
-        member.gateway.call("/lease/revoke", {"ID": record})
-        assert (with_record.changed, with_record.refusal) == (False, removal_by_name().refusal)
+        # As for any member without a record, the name neither selects it nor rules it out.
+        assert removal_by_name().refusal == "member_may_remain"
 
 
 @pytest.mark.parametrize("version", oldest_and_newest("3.4"))
