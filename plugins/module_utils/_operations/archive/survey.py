@@ -42,7 +42,7 @@ from ..._core.state.times import utc_text
 from ..backup.age import is_encrypted
 from ..backup.catalog import identify_backup
 from ..backup.encrypted import Identity, decrypt_into
-from ..backup.snapshot_records import SUFFIX, read_record
+from ..backup.snapshot_records import SUFFIX, Record, read_record
 from ..backup.verification import is_truncated, path_error, verify_checksum
 from ..cluster.exceptions import Refused
 from ..data.known_state import read_state
@@ -195,7 +195,10 @@ class Survey:
 
     def _read_other_snapshot(self, path: str) -> KnownState:
         """Returns the state in a snapshot that is not named like a backup. Raises Refused and OSError."""
-        return self._read_content(path)._replace(time=os.path.getmtime(path), restore_from=path)
+        state = self._read_content(path)._replace(time=os.path.getmtime(path), restore_from=path)
+        backup = identify_backup(path)
+        # The result of a replay and the snapshot of a stopped member have their cluster only in the record.
+        return _with_record(state, backup.record) if backup else state
 
     def _read_series(self, stem: str) -> Series | None:
         """Describes a series by some of its increments, or returns None if none can be read."""
@@ -275,8 +278,11 @@ def _unread_state(path: str) -> KnownState:
     name = parse_backup_name(os.path.basename(path), may_have_suffix=True) or BackupName("")
     state = backup_state(path, name)
     record = read_record(path[: -len(SUFFIX)] if path.endswith(SUFFIX) else path)
-    if record is None:
-        return state
+    return _with_record(state, record) if record else state
+
+
+def _with_record(state: KnownState, record: Record) -> KnownState:
+    """Adds what a backup's record shows to its state."""
     return state._replace(
         cluster_id=state.cluster_id or record.cluster_id,
         member_ids=(*state.member_ids, *(hex_id(member.member_id) for member in record.members or ())),

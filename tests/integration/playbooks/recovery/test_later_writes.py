@@ -56,7 +56,7 @@ def test_the_backup_of_an_earlier_cluster_with_the_same_id_does_not_stop_a_recov
             put(site, key)
         site.play("backup")
         put(site, "d")
-        site.shell("n1", "systemctl stop etcd; echo damaged > /var/lib/etcd/member/snap/db")
+        site.shell("n1", "systemctl stop etcd; echo damaged | tee /var/lib/etcd/*/member/snap/db")
 
         refused = site.failure("recover")
         assert refused["refusal"]["code"] != "later_writes_exist"

@@ -111,7 +111,7 @@ def test_revocations_that_depend_on_the_host_are_only_proposed(
     leased.write_bytes(pack(leased.read_bytes()))
     if recorded_age:
         leased = leased.rename(tmp_path / name_for_age(recorded_age))
-    result = restore(tmp_path, snapshot=aged(leased, file_age), accept="later_writes_exist")
+    result = restore(tmp_path, snapshot=aged(leased, file_age))
     assert result["revoked_keys"] == key_count
     assert revoked_in(tmp_path, uncommitted=len(proposed)) == [4, 2, 5, *proposed]
 

@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.rule import later_states
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import BACKUP, KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import bucket_files, known_states
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
@@ -60,3 +61,9 @@ def test_a_private_directory_of_another_user_below_a_named_backup_does_not_count
     deny_listing(monkeypatch, private)
     monkeypatch.setattr(bucket_files, "_owner", lambda owned: int(owned == str(private)))
     assert bucket_files.BucketFiles().add_around(path).unreadable == {}
+
+
+def test_a_snapshot_with_another_name_has_the_cluster_in_its_record(tmp_path):
+    path = str(shutil.copy(SNAPSHOT, tmp_path / "replayed.db"))
+    write_record(read_snapshot(path)._replace(cluster_id="c7", taken_at="2026-12-18T02:00:00Z"))
+    assert [state.cluster_id for state in known_states.states_on_controller(str(tmp_path))] == ["c7"]
