@@ -17,6 +17,7 @@ description:
     cluster may have acknowledged them. C(etcd --force-new-cluster) discards these writes.
   - The member need not be able to start. Its WAL must reach back to its database or, if that is missing or damaged, to
     the creation of the cluster. No C(.snap) file is needed.
+  - The data of a removed member ends at its removal. The module warns if the WAL shows that removal.
   - The member's data is not modified. The module works on a temporary copy in C(snapshot.work) inside O(data_dir),
     which needs disk space for the database and the WAL. It briefly runs etcd on this copy, without opening a network
     port or contacting other members.

@@ -97,6 +97,7 @@ def _parse_host(host: RecoveryHost) -> SurvivingData:
             cluster_id=_parse_hex_id(directory.get("cluster_id")),
             member_id=_parse_hex_id(directory.get("member_id")),
             members=_parse_members(directory.get("members")),
+            removed=tuple(int(member_id, 16) for member_id in directory.get("removed") or ()),
             members_at_last_index=_parse_members(directory.get("members_at_last_index")),
             stored_members=_parse_members(directory.get("stored_members")),
             storage_version=directory.get("storage_version"),

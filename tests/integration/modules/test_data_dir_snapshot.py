@@ -99,6 +99,23 @@ def test_of_five_with_three_lost_the_one_with_more_is_picked(tmp_path):
         assert lost <= max(map(last_index, cluster.members)) - last_index(best)
 
 
+@pytest.mark.parametrize("version", RELEASES)
+@pytest.mark.parametrize("is_leader", [False, True])
+def test_a_removed_member_has_the_writes_before_its_removal(version, is_leader, tmp_path):
+    # Of two members, both must log the removal.
+    with Cluster(2, strict=False, version=version) as cluster:
+        revision = cluster.put("key", "value")
+        leader, (follower,) = cluster.leader, cluster.followers
+        removed, remaining = (leader, follower) if is_leader else (follower, leader)
+        remaining.gateway.member_remove(removed.gateway.status()["member_id"])
+        removed.wait_end()
+        remaining.kill()
+        with untouched(removed):
+            run = snapshot_of(survivor_of([removed]), tmp_path / "removed.db", version)
+        assert run.ok, run.message
+        assert (run["snapshot"]["revision"], "removed" in run.warnings) == (revision, True)
+
+
 def test_a_snapshot_is_made_once_and_not_of_a_member_that_runs(tmp_path):
     with Cluster(1) as cluster:
         cluster.put("key", "value")

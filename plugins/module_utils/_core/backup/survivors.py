@@ -58,7 +58,7 @@ class SurvivingData(t.NamedTuple):
 
     @property
     def can_start(self) -> bool:
-        return self.has_data and not self.directory.damaged
+        return self.has_data and not (self.directory.damaged or self.directory.is_removed)
 
     @property
     def has_database_only(self) -> bool:
@@ -118,7 +118,7 @@ def assess_survivors(hosts: t.Sequence[SurvivingData], survivor: str = "") -> As
 
     The cluster is that of `survivor` or, if no survivor is named, the only one that has data on the hosts.
     """
-    # Intact data comes first, so that it wins a tie.
+    # A member that can start comes first, so that it wins a tie.
     with_data = sorted((host for host in hosts if host.has_data), key=lambda host: not host.can_start)
     with_data += [_with_usable_data(host, hosts) for host in hosts if host.has_database_only]
     named = find_host(with_data, survivor)
@@ -129,10 +129,10 @@ def assess_survivors(hosts: t.Sequence[SurvivingData], survivor: str = "") -> As
         return clusters.refusal("Choose the host whose data to keep: " + terms.setting("survivor", "NAME"))
     cluster_id = (named or with_data[0]).directory.cluster_id
     same_cluster = [host for host in with_data if host.directory.cluster_id == cluster_id]
-    # This host has the newest member list, so members that are missing from it were removed.
+    # This host has the newest member list, so members that are missing from it were removed. It may be one of them.
     best = max(same_cluster, key=lambda host: host.position)
     member_ids = {member.member_id for member in best.directory.members_at_last_index or ()}
-    candidates = tuple(host for host in same_cluster if host.directory.member_id in member_ids or host is named)
+    candidates = tuple(host for host in same_cluster if host.directory.member_id in member_ids or host in (named, best))
     intact = [host for host in candidates if host.has_data]
     best_intact = max(intact, key=lambda host: host.position, default=best)
     return Assessment(candidates, best, _possible_loss(best_intact, intact))
@@ -233,6 +233,11 @@ def describe_database_loss(directory: DataDirectory) -> str:
     if replay and replay.lost_keys:
         text += f" The readable ones concern {replay.lost_keys} keys."
     return text
+
+
+def describe_removal(name: str) -> str:
+    """Describes what the data of the removed member `name` lacks."""
+    return f"{name} was removed from the cluster. Its data has none of the writes since then."
 
 
 def unusable_directory(data_dir: str, directory: DataDirectory) -> Refusal:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
-from ..backup.survivors import Assessment, Loss, SurvivingData, assess_survivors, describe_database_loss
+from ..backup.survivors import Assessment, Loss, SurvivingData, assess_survivors, describe_database_loss, describe_removal
 from ..refusals.refusal import Refusal
 from ..state.data_directory import Replay
 from .lines import table
@@ -43,7 +43,10 @@ def _host_table(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str]) 
 
 
 def _describe_damage(hosts: t.Sequence[SurvivingData]) -> t.Iterator[str]:
-    """Yields a paragraph for each damage to the hosts' data, each incomplete WAL write, and each WAL to replay."""
+    """Yields a paragraph for each removed member, damage to the data, incomplete WAL write, and WAL to replay."""
+    for host in hosts:
+        if host.directory.is_removed:
+            yield describe_removal(host.name)
     for host in hosts:
         if not host.is_vacant:
             for damage in host.directory.damaged:
@@ -78,6 +81,8 @@ def _role_text(host: SurvivingData) -> str:
     """Returns the role of the host's member according to its own log, for a table cell."""
     if host.is_vacant:
         return "no data"
+    if host.directory.is_removed:
+        return "removed"
     for member in host.directory.members_at_last_index or ():
         if member.member_id == host.directory.member_id:
             return "learner" if member.is_learner else "voter"
@@ -139,6 +144,6 @@ def _describe_possible_loss(loss: Loss, survivor: str, best_case: str) -> str:
     if loss.is_possible:
         return (
             f"{rule} The logs of {unread} cannot be read. Writes stored only there are lost: usually just the latest "
-            f"ones, but more if {survivor} was disconnected or stopped earlier."
+            f"ones, but more if {survivor} was disconnected, stopped or removed earlier."
         )
     return f"{rule} Only {len(loss.unread)} of these logs cannot be read ({unread}), so {best_case}."

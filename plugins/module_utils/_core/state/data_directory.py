@@ -97,6 +97,12 @@ class DataDirectory:
         return self.stored_members or ()
 
     @property
+    def is_removed(self) -> bool:
+        """Whether the member's log has its own removal. It may have exited before it saw that entry committed."""
+        earlier_ids = {*(self.removed or ()), *(member.member_id for member in self.members or ())}
+        return self.member_id in earlier_ids - {member.member_id for member in self.newest_members}
+
+    @property
     def known_commit(self) -> int | None:
         """The highest index that this member knows to be committed.
 

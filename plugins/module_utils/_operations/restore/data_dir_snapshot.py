@@ -21,7 +21,7 @@ from ..._core.backup.later_writes.refusal import later_writes_refusal
 from ..._core.backup.later_writes.state import DATABASE, KnownState
 from ..._core.backup.restore_checks import data_in_use
 from ..._core.backup.snapshots import Snapshot
-from ..._core.backup.survivors import describe_database_loss, unusable_directory
+from ..._core.backup.survivors import describe_database_loss, describe_removal, unusable_directory
 from ..._core.backup.v2_keys import check_no_v2_keys, unknown_warnings
 from ..._core.refusals.refusal import V2_KEYS
 from ..._core.state.data_directory import DataDirectory, Replay
@@ -87,9 +87,12 @@ class _Source(t.NamedTuple):
     @property
     def warnings(self) -> list[str]:
         """Warnings about the writes that the snapshot may lack."""
-        if self.replay.is_complete:
-            return unknown_warnings(self.v2_keys)
-        return [describe_database_loss(replace(self.found, replay=self.replay)), *unknown_warnings(self.v2_keys)]
+        warnings = []
+        if self.found.is_removed:
+            warnings.append(describe_removal("This member"))
+        if not self.replay.is_complete:
+            warnings.append(describe_database_loss(replace(self.found, replay=self.replay)))
+        return [*warnings, *unknown_warnings(self.v2_keys)]
 
 
 def save_stopped_member(
@@ -145,7 +148,8 @@ def _require_source(member: StoppedMember, path: str, may_be_running: bool) -> _
     needs_v2_keys = V2_KEYS not in member.accept and may_have_v2_keys(directory.cluster_version)
     v2_keys = V2Keys(directory.v2_keys if needs_v2_keys else ())
     source = _Source(directory, directory.replay, v2_keys) if directory.replay else None
-    if source is None or not (member.database_only or (directory.is_recoverable and source.local_member)):
+    # The member list may lack the member itself: after its removal, or before it has caught up with its addition.
+    if source is None or not (member.database_only or (directory.is_recoverable and directory.newest_members)):
         raise Refused(unusable_directory(member.data_dir, directory))
     refusal = check_no_v2_keys(v2_keys)
     if refusal:

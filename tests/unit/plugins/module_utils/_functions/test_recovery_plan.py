@@ -57,6 +57,13 @@ def test_only_the_name_of_the_survivor_confirms_a_recovery():
     assert plan([intact(1, 2)], accept=ACCEPTABLE, database_only=True) == "recovery_unconfirmed"
 
 
+def test_a_removed_member_is_shown_as_such():
+    former = intact(3, 2)
+    former["directory"]["removed"] = ["3"]
+    result = call_function(recovery_plan.plan_recovery, connection={"endpoints": ENDPOINTS}, hosts=[former])
+    assert (result.refusal, "m3 was removed" in result["text"]) == ("recovery_unconfirmed", True)
+
+
 def test_only_database_only_discards_a_damaged_wal():
     database = {"stored_members": members(3), "database_readable": True, "consistent_index": 100, "revision": 90}
     hosts = [host(1, {**database, "damaged": ["there is no WAL"]})]

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore im
 
 from tests.support.trees import locked, read_tree, write_tree
 from tests.unit.plugins.module_utils._module.host_tasks import BROKEN_ETCD, fake_function, fake_rehearsals, run_task
-from tests.unit.plugins.module_utils._operations.data.test_offline import Disk
+from tests.unit.plugins.module_utils._operations.data.test_offline import CONFIGURATION_CHANGE, FIRST, Disk, removal
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
 REVISION = 199
@@ -62,6 +62,17 @@ def test_existing_snapshot_is_replaced_only_with_force(tmp_path, force, revision
     write_tree(tmp_path, {"etcd.db": SNAPSHOT.read_bytes()})
     assert run(tmp_path, force=force).changed is bool(force)
     assert revision_in(tmp_path) == revision
+
+
+@pytest.mark.parametrize("commit", [6, 7])
+def test_data_of_a_removed_member_is_saved_with_a_warning(tmp_path, commit):
+    disk = Disk(tmp_path / "former/data")
+    disk.log.entry(7, removal(FIRST), kind=CONFIGURATION_CHANGE)
+    disk.log.state(commit)
+    disk.read()
+    result = run(tmp_path / "former")
+    assert (result.changed, "removed" in result.warnings) == (True, True)
+    assert revision_in(tmp_path / "former") == REVISION
 
 
 def test_v2_keys_are_left_out_only_with_consent(tmp_path):

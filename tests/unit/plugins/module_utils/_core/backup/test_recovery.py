@@ -320,6 +320,38 @@ def test_a_removed_member_is_no_survivor_unless_it_is_named():
     assert verdict(hosts, "m9", ("survivor_behind",)) == "recover m9"
 
 
+def removed(name, index=100, is_committed=True):
+    """A host of three whose log has its own removal."""
+    others = tuple(member for member in THREE if member.name != name)
+    if is_committed:
+        return left(name, index, others, removed=(id_of(name),))
+    return left(name, index, members_at_last_index=others)
+
+
+@pytest.mark.parametrize("is_committed", [False, True])
+def test_a_removed_member_with_the_newest_data_is_the_survivor(is_committed):
+    for hosts in ([removed("m3", 100, is_committed)], [left("m1", 90), removed("m3", 100, is_committed)]):
+        found = refused(hosts)
+        assert (found.code, playbook_step(found)[-3:]) == ("recovery_unconfirmed", "=m3")
+        assert verdict(hosts, "m3") == "recover m3"
+        assert [part for part in ("m3 stopped removed", "m3 has the most recent") if part not in words(hosts)] == []
+
+
+@pytest.mark.parametrize("is_committed", [False, True])
+def test_the_writes_after_a_removal_may_be_lost(is_committed):
+    assert assess_survivors([removed("m3", 100, is_committed)]).loss.is_possible
+
+
+@pytest.mark.parametrize("is_committed", [False, True])
+def test_a_removed_member_is_not_started_and_loses_a_tie(is_committed):
+    former = removed("m3", 100, is_committed)
+    first, second = (left(name, 100, THREE[:2]) for name in ("m1", "m2"))
+    found = refused([former, first])
+    assert (found.code, playbook_step(found)[-3:]) == ("recovery_unconfirmed", "=m1")
+    found = refused([former, first, second], "m3")
+    assert (found.code, "m3" in playbook_step(found)) == ("quorum_can_return", False)
+
+
 def test_two_clusters_require_a_named_survivor():
     hosts = [left("m1"), left("m2", 500, cluster_id=7)]
     found = refused(hosts)
@@ -389,7 +421,7 @@ def test_text_shows_host_data_and_possible_loss():
         "\n"
         "A write was acknowledged once 2 of 3 voters had it in their logs. The logs of\n"
         "m2, m3 cannot be read. Writes stored only there are lost: usually just the\n"
-        "latest ones, but more if m1 was disconnected or stopped earlier.\n"
+        "latest ones, but more if m1 was disconnected, stopped or removed earlier.\n"
     )
 
 
