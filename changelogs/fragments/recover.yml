@@ -1,3 +1,6 @@
 ---
+minor_changes:
+  - recover - ``etcd_cluster_recover_from`` also takes the inventory name of the member's host, or the member's ID.
 bugfixes:
   - recover, etcd_data_dir_snapshot - use the intact data of a member that was removed from the cluster, instead of refusing it with ``data_damaged``.
+  - recover - the plan and the summary name the lost members and say to keep their hosts off, even if those have left the group. They also say to add members if the new cluster tolerates no failure.

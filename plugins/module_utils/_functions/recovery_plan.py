@@ -9,8 +9,9 @@ import typing as t
 from dataclasses import replace
 
 from .._core.backup.later_writes.state import KnownState
-from .._core.backup.recovery import NOTHING, Consent
+from .._core.backup.recovery import NOTHING, RECOVER, Consent
 from .._core.backup.survivors import SurvivingData
+from .._core.output.recovery_text import describe_lost_members
 from .._core.records.snapshots import RecoveryData
 from .._core.state.data_directory import DataDirectory, Replay
 from .._core.state.model import Member
@@ -66,6 +67,7 @@ def plan_recovery(
         # The role reads this only if the action has a survivor.
         "survivor": t.cast(str, chosen.name if chosen else None),
         "database_only": bool(chosen and chosen.has_database_only),
+        "lost_members": describe_lost_members(remains, survivor) if recovery.action == RECOVER else None,
         "text": text,
         "diff": {"prepared": text},
         "warnings": list(recovery.warnings),
@@ -91,6 +93,7 @@ def _parse_host(host: RecoveryHost) -> SurvivingData:
     numbers: dict[str, t.Any] = {name: directory.get(name) for name in _NUMERIC_FIELDS}
     return SurvivingData(
         name=host["name"],
+        peer_urls=tuple(host["peer_urls"]),
         is_running=host["running"],
         is_vacant=host["state"] in ("absent", "empty"),
         directory=DataDirectory(

@@ -13,7 +13,7 @@ from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, QUORUM_ALIV
 from ...module_utils._core.role.data import disposal, later_states, restoration
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import conditions, host_prerequisites
-from ...module_utils._core.role.run.names import check_survivor_name
+from ...module_utils._core.role.run.names import check_survivor_name, survivor_name
 from ...module_utils._core.role.run.requests import recovery_hosts
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import etcd_data_dir_info, recovery_plan
@@ -63,7 +63,7 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
         connection=step.connection,
         hosts=recovery_hosts(run),
         unreachable=run.lost_hosts,
-        survivor=options["recover_from"],
+        survivor=survivor_name(run),
         database_only=options["recover_database_only"],
         accept=options["accept"],
         cluster_name=options["name"],

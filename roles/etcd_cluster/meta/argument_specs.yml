@@ -840,7 +840,8 @@ argument_specs:
       etcd_cluster_recover_from:
         description:
           - Member whose data seeds the new cluster. Setting it confirms that you abandon the old cluster.
-          - A run without it proposes a member. Set it for one run, with C(--extra-vars).
+          - The member's name, its host's inventory name, or its ID. A run without it proposes a member.
+          - Set it for one run, with C(--extra-vars).
         type: str
         default: ""
       etcd_cluster_recover_database_only:

@@ -23,7 +23,8 @@ from tests.support.next_steps import options_in, step_of
 def remains(member: Member) -> dict[str, Any]:
     found = run_main("etcd_data_dir_info", {"data_dir": str(member.data_dir)})["directory"]
     state = "data" if found["cluster_id"] else "empty"
-    return {"name": member.name, "running": member.is_running, "state": state, "directory": found}
+    host = {"name": member.name, "peer_urls": [member.peer_url], "running": member.is_running}
+    return {**host, "state": state, "directory": found}
 
 
 def plan(cluster: Cluster, reached: list[Member], **options: Any) -> Run:

@@ -20,6 +20,7 @@ from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from ..state.data_directory import DataDirectory
 from ..state.model import Cluster, Member, hex_id
+from ..state.peer_urls import addresses
 from ..state.quorum import Quorum
 
 # The Raft term of freshly restored data. The first leader has term 2.
@@ -29,13 +30,14 @@ _RESTORED_TERM = 1
 class SurvivingData(t.NamedTuple):
     """The data on a reachable host. `name` is its member's name; `is_vacant` means that the host has no data.
 
-    A vacant host either never had data or has lost it.
+    A vacant host either never had data or has lost it. `peer_urls` are those that the host has in the inventory.
     """
 
     name: str
     is_running: bool = False
     is_vacant: bool = True
     directory: DataDirectory = DataDirectory()
+    peer_urls: tuple[str, ...] = ()
 
     @property
     def position(self) -> tuple[int, int]:
@@ -138,6 +140,22 @@ def assess_survivors(hosts: t.Sequence[SurvivingData], survivor: str = "") -> As
     return Assessment(candidates, best, _possible_loss(best_intact, intact))
 
 
+def lost_members(hosts: t.Sequence[SurvivingData], survivor: str = "") -> list[Member] | None:
+    """Returns the members whose data and address no reachable host has, or None if the old member list is gone."""
+    assessment = assess_survivors(hosts, survivor)
+    if isinstance(assessment, Refusal) or assessment.best.is_untouched:
+        return None
+    directory = assessment.best.directory
+    members = {member.member_id: member for member in (*(directory.members or ()), *directory.newest_members)}
+    reachable_ids = {host.directory.member_id for host in hosts}
+    reachable_addresses = addresses([url for host in hosts for url in host.peer_urls])
+    return [
+        member
+        for member in members.values()
+        if member.member_id not in reachable_ids and reachable_addresses.isdisjoint(addresses(member.peer_urls))
+    ]
+
+
 def has_database_only(directory: DataDirectory) -> bool:
     """Returns whether a data directory has a usable database, but a WAL that cannot be replayed to the end."""
     # The database that etcd creates in place of a missing one has no members, and does not count.
@@ -192,7 +210,7 @@ def _possible_loss(best: SurvivingData, intact: t.Sequence[SurvivingData]) -> Lo
 
 def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData], has_log: bool) -> Refusal:
     """Returns the refusal for a recovery when the named survivor, or every host, lacks readable data."""
-    subject = f"{survivor} is not a" if survivor else "there is no"
+    data = f"data of a member named {survivor}" if survivor else "member data"
     if with_data:
         names = ", ".join(host.name for host in with_data)
         step = advise("Set {} to one of these members: {}.", terms.option("survivor"), names)
@@ -200,7 +218,7 @@ def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData], has_log: b
         step = advise("Restore a snapshot ({}).", terms.RESTORE)
         if has_log:
             step += " A WAL is readable: to keep the writes since the snapshot, add -e etcd_cluster_restore_until=end."
-    return Refusal(codes.NO_SURVIVOR, f"{subject} reachable host in the group with readable member data", step)
+    return Refusal(codes.NO_SURVIVOR, f"no reachable host in the group has readable {data}", step)
 
 
 def _cluster_evidence(host: SurvivingData) -> Evidence:

@@ -56,7 +56,7 @@ def name_has_one_meaning(hosts: Hosts, named: Member) -> Refusal | None:
     """Refuses a member's name that is also the ID of another member, or the name of a host that only others use."""
     for member in hosts:
         is_host = _is_among(named.name, hosts[member] - hosts[named])
-        if is_host or (member != named and member.member_id in _possible_ids(named.name)):
+        if is_host or (member != named and member.member_id in possible_ids(named.name)):
             meaning = "host" if is_host else "ID"
             return Refusal(
                 codes.AMBIGUOUS_NAME,
@@ -116,7 +116,7 @@ def _is_likely(member: Member, hosts: t.AbstractSet[str], identity: Identity) ->
         or any(_refers_to(member, hosts, word) for word in words)
         or _has_id(member, identity.member_ids)
         # A name such as db1 is also a valid hexadecimal ID.
-        or any(number in identity.member_ids for number in _possible_ids(member.name))
+        or any(number in identity.member_ids for number in possible_ids(member.name))
     )
 
 
@@ -128,7 +128,7 @@ def _refers_to(member: Member, hosts: t.AbstractSet[str], word: str) -> bool:
     return (
         address in member_addresses
         or _is_among(address, {member.name, RANDOM_SUFFIX.sub("", member.name), *hosts})
-        or _has_id(member, _possible_ids(word))
+        or _has_id(member, possible_ids(word))
     )
 
 
@@ -167,7 +167,8 @@ def _has_id(member: Member, numbers: tuple[int, ...]) -> bool:
     return member.member_id in numbers or is_abbreviated or is_rounded_id(member, numbers)
 
 
-def _possible_ids(text: str) -> tuple[int, ...]:
+def possible_ids(text: str) -> tuple[int, ...]:
+    """Returns the member IDs that the text can mean, which are none if it is no number."""
     try:
         return parse_member_id(text)
     except InvalidMemberIDError:

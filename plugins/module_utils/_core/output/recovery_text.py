@@ -8,9 +8,18 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
-from ..backup.survivors import Assessment, Loss, SurvivingData, assess_survivors, describe_database_loss, describe_removal
+from ..backup.survivors import (
+    Assessment,
+    Loss,
+    SurvivingData,
+    assess_survivors,
+    describe_database_loss,
+    describe_removal,
+    lost_members,
+)
 from ..refusals.refusal import Refusal
 from ..state.data_directory import Replay
+from ..state.quorum import Quorum
 from .lines import table
 
 _COLUMNS = 80
@@ -29,9 +38,44 @@ def recovery_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str]
     if not isinstance(assessment, Refusal):
         paragraphs += _describe_outcome(assessment, hosts, survivor)
         paragraphs += _describe_known_losses(assessment.best, hosts)
-    for paragraph in paragraphs:
-        lines += ["", *textwrap.wrap(paragraph, _COLUMNS, break_long_words=False, break_on_hyphens=False)]
-    return "\n".join(lines) + "\n"
+    return "\n".join(lines) + "\n" + _paragraphs_text(paragraphs)
+
+
+def follow_up_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str], survivor: str) -> str:
+    """Returns the paragraphs with which the plan of a recovery ends."""
+    return _paragraphs_text(follow_up_steps(len(hosts), describe_lost_members(hosts, survivor), unreachable))
+
+
+def describe_lost_members(hosts: t.Sequence[SurvivingData], survivor: str) -> list[str] | None:
+    """Returns the name and peer URLs of each lost member, or None if they are unknown."""
+    members = lost_members(hosts, survivor)
+    if members is None:
+        return None
+    # A new host may have taken over the name.
+    return [f"{member.name or 'an unstarted one'} ({', '.join(member.peer_urls)})" for member in members]
+
+
+def follow_up_steps(size: int, lost: t.Sequence[str] | None, unreachable: t.Sequence[str]) -> t.Iterator[str]:
+    """Yields what a recovery on `size` hosts leaves to the user. `lost` is None if the lost members are unknown."""
+    if lost or unreachable or lost is None:
+        step = "Keep the lost hosts switched off or disconnected until they are wiped: they can revive the old cluster."
+        if lost:
+            step += f" Lost members: {', '.join(lost)}."
+        if unreachable:
+            step += f" Unreachable hosts: {', '.join(unreachable)}."
+        yield step
+    if not Quorum(size, size).fault_tolerance:
+        yield (
+            f"The new cluster is on {size} {'host' if size == 1 else 'hosts'}, and tolerates no failure. Add members "
+            "until it has three: list only its hosts and new or wiped ones in the group, and run quorum.etcd.deploy. "
+            "If another tool manages the cluster, add them with that tool."
+        )
+
+
+def _paragraphs_text(paragraphs: t.Iterable[str]) -> str:
+    """Returns the wrapped paragraphs, each after an empty line."""
+    wrapped = (textwrap.fill(text, _COLUMNS, break_long_words=False, break_on_hyphens=False) for text in paragraphs)
+    return "".join(f"\n{text}\n" for text in wrapped)
 
 
 def _host_table(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str]) -> list[str]:

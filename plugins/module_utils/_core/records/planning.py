@@ -21,6 +21,7 @@ class RecoveryHost(t.TypedDict):
     """A reachable host of a cluster that has lost quorum."""
 
     name: str
+    peer_urls: t.Sequence[str]
     running: bool
     # The state of the data directory, as in DataDirData.
     state: str

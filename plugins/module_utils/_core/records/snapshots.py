@@ -332,3 +332,5 @@ class RecoveryData(t.TypedDict):
     action: str
     survivor: str
     database_only: bool
+    # The old cluster's members that are on no reachable host. None if an earlier run has replaced the old data.
+    lost_members: list[str] | None

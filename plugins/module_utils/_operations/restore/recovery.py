@@ -12,9 +12,9 @@ from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._client.queries import query_each
 from ..._core.backup.later_writes.state import KnownState
-from ..._core.backup.recovery import Consent, Recovery, recover
+from ..._core.backup.recovery import RECOVER, Consent, Recovery, recover
 from ..._core.backup.survivors import SurvivingData
-from ..._core.output.recovery_text import recovery_text
+from ..._core.output.recovery_text import follow_up_text, recovery_text
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster
@@ -27,6 +27,8 @@ from ..cluster.waiting import ELECTION_WAIT_SECONDS, Clock
 _PAUSE_SECONDS = 0.5
 # These mean that no member responds. Any other error may hide a running cluster.
 _NO_RESPONSE = (errors.CONNECTION_REFUSED, errors.TIMEOUT)
+# The next step of these refusals is a recovery.
+_BEFORE_RECOVERY = (codes.RECOVERY_UNCONFIRMED, codes.SURVIVOR_BEHIND, codes.DATA_DAMAGED)
 
 
 def observe_and_plan_recovery(
@@ -40,6 +42,9 @@ def observe_and_plan_recovery(
     """Returns the recovery plan and its report. Raises Refused, EtcdError, InvalidEndpoint."""
     verdict = recover(_observe_after_election(pool, clock), hosts, consent, known)
     text = recovery_text(hosts, unreachable, consent.survivor)
+    leads_to_recovery = verdict.code in _BEFORE_RECOVERY if isinstance(verdict, Refusal) else verdict.action == RECOVER
+    if leads_to_recovery:
+        text += follow_up_text(hosts, unreachable, consent.survivor)
     if not isinstance(verdict, Refusal):
         return verdict, text
     if verdict.code == codes.QUORUM_ALIVE:

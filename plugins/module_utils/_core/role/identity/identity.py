@@ -22,6 +22,7 @@ from ...state.hosts import STAGED
 from ...state.model import LOGIN_ERRORS, REJECTIONS
 from ...tls.ca_state import Reader
 from ..clients.root_password import PASSWORD_ERRORS, login_step, with_backup_waiver
+from ..run.names import member_name_for
 from ..run.operations import Guard
 from ..run.state import Run
 from .host_history import group_evidence, history_file, host_cas, identify_group, recorded_inputs, unloaded_variables
@@ -146,7 +147,7 @@ def _recovers_predecessor(run: Run, identified: Identification) -> bool:
     """Returns whether `recover` would use the data of a cluster that a newer cluster in the group has replaced."""
     if not run.operation.uses_survivor:
         return False
-    survivor = run.host_of.get(run.options["recover_from"])
+    survivor = run.host_of.get(member_name_for(run, run.options["recover_from"]))
     for cluster in identified.others:
         if identified.successor_of(cluster) and any(host.host == survivor for host in cluster.hosts):
             return True

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ...discovery.pods import parked_path
+from ...output.recovery_text import follow_up_steps
 from ...tls.ca_state import SIGNING, TRUSTED
 from ...tls.expiry import ExpiringCertificate, expiring_on, expiry_lines
 from ..clients.client_checks import client_notes
@@ -208,10 +209,12 @@ def _key_restore_notes(run: Run) -> Notes:
 
 
 def _recovery_notes(run: Run) -> Notes:
-    """Yields the summary's notes on which member the cluster was recovered from, and where old data remains."""
+    """Yields the summary's notes on which member the cluster was recovered from, and what the user must still do."""
     recovery = run.recovery
     if recovery["action"] == "start":
         yield _change("Started the members that an interrupted run had stopped.")
+    if recovery["action"] == "recover" or restoration.is_resumed(run):
+        yield from map(_next_step, follow_up_steps(len(run.hosts), recovery["lost_members"], run.lost_hosts))
     if recovery["action"] != "recover" or not run.restored:
         return
     snapshot = run.snapshot["snapshot"]
@@ -221,9 +224,6 @@ def _recovery_notes(run: Run) -> Notes:
         f"up to revision {snapshot['revision']}. The same data is saved in {snapshot['path']}."
     )
     yield from _remaining_data_notes(run, run.host_of)
-    if run.lost_hosts:
-        hosts = ", ".join(run.lost_hosts)
-        yield _next_step(f"Prevent etcd from starting on {hosts}: it may have the old cluster's data.")
 
 
 def _restored_cluster_notes(run: Run) -> Notes:

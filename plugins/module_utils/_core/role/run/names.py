@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from ...member.identity import Identity
-from ...member.suggestions import Hosts, advertised_hosts, likely_members, name_has_one_meaning
+from ...member.suggestions import Hosts, advertised_hosts, likely_members, name_has_one_meaning, possible_ids
 from ...member.unmatched import may_remain
 from ...records.cluster import MemberData
 from ...refusals import refusal as codes
@@ -29,6 +29,36 @@ def check_names(run: Run, names: t.Iterable[str], members: t.Sequence[MemberData
             yield refusal
 
 
+def survivor_name(run: Run) -> str:
+    """Returns the name of the member that etcd_cluster_recover_from selects, once the hosts' data has been read."""
+    name = run.options["recover_from"]
+    # The name of a lost member must not select the data on a host that has the same name.
+    if name in _recorded_names(run):
+        return name
+    return member_name_for(run, name)
+
+
+def member_name_for(run: Run, name: str) -> str:
+    """Returns the name of the reachable member that has this name, or else this host or ID. Keeps an unknown name."""
+    if name in run.host_of:
+        return name
+    if name in run.reachable:
+        return run.reachable[name]["host"]["name"]
+    for host in run.hosts:
+        member_id = host["data_dir"]["member_id"]
+        if member_id and int(member_id, 16) in possible_ids(name):
+            return host["name"]
+    return name
+
+
+def _recorded_names(run: Run) -> t.Iterator[str]:
+    """Yields the names in the member lists of the hosts' data."""
+    for host in run.everywhere:
+        directory = host.data_dir["directory"]
+        for member in directory.get("members_at_last_index") or directory.get("stored_members") or ():
+            yield member["name"]
+
+
 def check_survivor_name(run: Run) -> t.Iterator[Refusal]:
     """Refuses a survivor's name that can mean two members. Without quorum, the hosts' data replaces the member list."""
     members = [
@@ -36,7 +66,11 @@ def check_survivor_name(run: Run) -> t.Iterator[Refusal]:
         for host in run.hosts
         if host["data_dir"]["member_id"]
     ]
-    yield from check_names(run, filter(None, [run.options["recover_from"]]), members)
+    name = survivor_name(run)
+    for refusal in check_names(run, filter(None, [name]), members):
+        # Another meaning of the member's name matters only if the user has given that name.
+        if refusal.code != codes.AMBIGUOUS_NAME or name == run.options["recover_from"]:
+            yield refusal
 
 
 def _check_name(run: Run, name: str, members: t.Sequence[MemberData]) -> Refusal | None:

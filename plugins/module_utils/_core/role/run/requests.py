@@ -115,6 +115,7 @@ def recovery_host(host: HostData, directory: t.Mapping[str, t.Any]) -> RecoveryH
     """Returns a host for `plan_recovery`. `directory` is from etcd_data_dir_info."""
     return {
         "name": host["name"],
+        "peer_urls": host["peer_urls"],
         "running": host["running"],
         "state": host["data_dir"]["state"],
         "directory": directory,

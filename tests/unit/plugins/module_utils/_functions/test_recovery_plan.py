@@ -25,7 +25,7 @@ def members(size):
 
 
 def host(number, directory):
-    return {"name": f"m{number}", "running": False, "state": "data", "directory": directory}
+    return {"name": f"m{number}", "peer_urls": [], "running": False, "state": "data", "directory": directory}
 
 
 def intact(number, size, last_index=100):

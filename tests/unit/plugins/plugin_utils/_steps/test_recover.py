@@ -66,6 +66,13 @@ def test_a_recovery_assesses_the_data_first_and_ends_if_quorum_returns(after_sto
     assert (step.calls[0].args["survivor"], step.calls[0].args["database_only"]) == ("n2", False)
 
 
+def test_the_survivor_may_be_named_by_its_host():
+    run = recovering()
+    run.of["h1"]["options"]["recover_from"] = "h2"
+    step = play("recover.plan_recovery", run.context(), recovery_plan={"action": "recover", "survivor": "n2"})
+    assert step.calls[0].args["survivor"] == "n2"
+
+
 @pytest.mark.parametrize("is_enabled", [False, True])
 def test_check_mode_shows_that_authentication_is_enabled(is_enabled):
     run = with_password(recovering(check_mode=True))

@@ -15,9 +15,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.survivors
     SurvivingData,
     assess_survivors,
     data_damaged,
+    lost_members,
     unusable_directory,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.output.recovery_text import recovery_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.recovery_text import (
+    follow_up_steps,
+    follow_up_text,
+    recovery_text,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.data_directory import DataDirectory, Replay
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member, hex_id
@@ -440,6 +445,35 @@ def test_the_text_names_damage_and_learners():
 def test_a_directory_that_cannot_be_used_says_why():
     assert "its log ends" in data_damaged("/data", ("its log ends",)).message
     assert "does not identify a member" in data_damaged("/data", ()).message
+
+
+# After a recovery
+
+
+@pytest.mark.parametrize(
+    ("others", "expected"),
+    [
+        pytest.param([], ["m2", "m3"], id="not in the group"),
+        pytest.param([left("m2", damaged=("no database",))], ["m3"], id="damaged"),
+        pytest.param([blank("m2")._replace(peer_urls=THREE[1].peer_urls)], ["m3"], id="a new disk"),
+        pytest.param([blank("m2")._replace(peer_urls=("http://new:2380",))], ["m2", "m3"], id="a new host"),
+    ],
+)
+def test_a_member_is_lost_unless_a_reachable_host_has_its_data_or_address(others, expected):
+    hosts = [left("m1"), *others]
+    assert [member.name for member in lost_members(hosts, "m1")] == expected
+    assert THREE[2].peer_urls[0] in follow_up_text(hosts, [], "m1")
+
+
+@pytest.mark.parametrize("host", [blank("m1"), left("m1", term=1)])
+def test_lost_hosts_stay_off_although_their_names_are_unknown(host):
+    assert lost_members([host], "m1") is None
+    assert "switched off" in follow_up_text([host], [], "m1")
+
+
+@pytest.mark.parametrize(("size", "count"), [(1, 1), (2, 1), (3, 0), (4, 0)])
+def test_members_are_added_if_no_failure_is_tolerated(size, count):
+    assert ["quorum.etcd.deploy" in step for step in follow_up_steps(size, [], [])] == [True] * count
 
 
 # Damaged WAL

@@ -48,6 +48,14 @@ def test_unreachable_cluster_is_planned_without_waiting():
     assert "m1 has the most recent log" in text
 
 
+def test_lost_hosts_are_kept_off_only_for_a_recovery():
+    cluster = silent()
+    with cluster.pool() as pool:
+        _plan, text = observe_and_plan_recovery(pool, (SURVIVOR,), (), Consent("m1"), cluster.clock)
+    texts = (text, refused(cluster, SURVIVOR).text, refused(cluster, SURVIVOR, left("m2")).text)
+    assert ["switched off" in text for text in texts] == [True, True, False]
+
+
 def test_surviving_learner_does_not_block_recovery():
     """The learner responds but has no leader."""
     cluster = ScriptedCluster(1, 1)

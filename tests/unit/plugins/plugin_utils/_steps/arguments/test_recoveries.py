@@ -38,9 +38,16 @@ def test_recovery_reads_every_key_of_a_data_directory():
 
 @pytest.mark.parametrize("database_only", [False, True])
 def test_recovery_is_planned_for_the_named_survivor(database_only):
-    step = record("recover.plan_recovery", recovering(recover_database_only=database_only).context("h2"))
+    run = recovering(recover_database_only=database_only)
+    step = record("recover.plan_recovery", run.context("h2"))
     hosts = [
-        {"name": f"n{number}", "running": True, "state": "data", "directory": {"member_id": f"id of h{number}"}}
+        {
+            "name": f"n{number}",
+            "peer_urls": run.host(f"h{number}")["peer_urls"],
+            "running": True,
+            "state": "data",
+            "directory": {"member_id": f"id of h{number}"},
+        }
         for number in (1, 2, 3)
     ]
     assert arguments(step, "recovery_plan", "h1") == {

@@ -230,3 +230,8 @@ def test_the_list_of_clusters_also_shows_other_problems():
     text = clusters_text(place(Run("status"), "h3", "c2", "prod").context())
     assert MIXED in text
     assert NAME in text
+
+
+@pytest.mark.parametrize("name", ["n1", "h1"])
+def test_a_recovery_never_uses_a_stopped_predecessor(name):
+    assert refusal(stopped_predecessor(Run("recover", recover_from=name))) == MIXED

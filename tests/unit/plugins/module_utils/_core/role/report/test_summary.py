@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.summ
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.signing import KeylessState
 
+from tests.unit.plugins.module_utils._core.role.data.test_restoration import recovered
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, change, member, move, summarized
 
 BACKUP = {"backup_run": {"changed": True, "rehearsed": False, "snapshot": {"path": "/backups/1.db"}}}
@@ -155,16 +156,24 @@ def test_a_restore_says_when_its_data_ends(current_at):
     assert ("1970-01-01T00:01:00Z" in found, "unknown time" in found) == (True, not current_at)
 
 
+@pytest.mark.parametrize("lost", [[], ["n4"]])
 @pytest.mark.parametrize("unreachable", [[], ["h3"]])
-def test_a_recovery_names_the_hosts_that_it_could_not_stop(unreachable):
+def test_a_recovery_names_the_hosts_that_it_could_not_stop(unreachable, lost):
     found = text(
         Run("recover", recover_from="n1"),
-        recovery={"action": "recover", "survivor": "n1", "database_only": False},
+        recovery={"action": "recover", "survivor": "n1", "database_only": False, "lost_members": lost},
         snapshot={"snapshot": {"path": "/final.db", "revision": 7}},
         restored=RESTORED,
         unreachable=unreachable,
     )
-    assert ("/final.db" in found, "h3" in found) == (True, bool(unreachable))
+    assert ("/final.db" in found, "h3" in found, "n4" in found) == (True, bool(unreachable), bool(lost))
+
+
+@pytest.mark.parametrize(("is_finished", "count"), [(False, 2), (True, 0)])
+def test_the_run_that_finishes_a_recovery_has_its_next_steps(is_finished, count):
+    run = recovered(is_finished=is_finished)
+    del run.of["h3"]["observed"]
+    assert len(summarized(run.context(recovery={"action": "nothing", "lost_members": None}))["next_steps"]) == count
 
 
 @pytest.mark.parametrize(("action", "count"), [("start", 1), ("none", 0)])

@@ -7,10 +7,14 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import check_plan_scope
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.names import check_names, check_survivor_name
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.names import (
+    check_names,
+    check_survivor_name,
+    survivor_name,
+)
 
 from tests.support.next_steps import playbook_step
-from tests.unit.plugins.module_utils._core.role.runs import Run, member
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
 
 THREE = [member(1), member(2), member(3)]
 # The member on h1 has the name of the second host.
@@ -91,8 +95,41 @@ def test_the_name_of_one_member_and_of_the_host_of_another_is_refused_unless_acc
     assert "ambiguous_name" not in codes(check_plan_scope(accepted.context()))
 
 
-@pytest.mark.parametrize(("name", "expected"), [("h2", ["ambiguous_name"]), ("n2", []), ("n9", []), ("", [])])
-def test_the_survivor_of_a_recovery_is_unambiguous(name, expected):
-    run = crossed("recover", recover_from=name)
+def recovering(name, members=CROSSED, **options):
+    run = crossed("recover", recover_from=name, **options)
     run.make_new("h3")
-    assert codes(check_survivor_name(run.context())) == expected
+    for host in HOSTS:
+        run.of[host]["data_dir"] = {"directory": {"members_at_last_index": members}}
+    return run
+
+
+@pytest.mark.parametrize(
+    ("name", "survivor", "expected"),
+    [
+        pytest.param("n2", "n2", [], id="a member"),
+        pytest.param("h3", "n3", [], id="a host"),
+        pytest.param("0xA2", "n2", [], id="an ID"),
+        pytest.param("h2", "h2", ["ambiguous_name"], id="a member, and the host of another"),
+        pytest.param("h1", "h2", [], id="the host of that member"),
+        pytest.param("n9", "n9", [], id="unknown"),
+        pytest.param("", "", [], id="none"),
+    ],
+)
+def test_the_survivor_of_a_recovery_is_unambiguous(name, survivor, expected):
+    run = recovering(name).context()
+    assert (survivor_name(run), codes(check_survivor_name(run))) == (survivor, expected)
+
+
+def test_an_accepted_ambiguous_survivor_is_the_member():
+    run = recovering("h2", members=[], accept=["ambiguous_name"]).context()
+    assert (survivor_name(run), codes(check_survivor_name(run))) == ("h2", [])
+
+
+def test_the_name_of_a_lost_member_selects_no_host():
+    assert survivor_name(recovering("h1", [*CROSSED, member(4, name="h1")]).context()) == "h1"
+
+
+def test_a_host_is_no_survivor_if_another_has_its_member_name():
+    run = recovering("h3")
+    run.host("h2")["name"] = "n3"
+    assert codes(check_survivor_name(run.context())) == ["ambiguous_identity"]
