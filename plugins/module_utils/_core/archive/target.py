@@ -56,7 +56,10 @@ def gap_refusal(archive: ArchiveData, reachable: int) -> Refusal:
 
     `reachable` is the last entry that the increments or a member's WAL can provide.
     """
-    steps: list[Text] = ["Copy the increments again, or add those of another host."]
+    steps: list[Text] = [
+        "Copy the increments again, or add those of another host.",
+        advise("If one cannot be decrypted, add its key to {}.", terms.option("identity")),
+    ]
     if archive["is_ambiguous"]:
         # Any index or backup that could be named here may be of the abandoned history.
         steps.append(

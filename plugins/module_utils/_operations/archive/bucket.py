@@ -88,9 +88,9 @@ class Bucket:
         """A warning for each kind of file that is not used, and for each backup that was tried in vain."""
         survey = self.survey
         messages = list(dict.fromkeys(survey.damaged))
-        warnings = [f"A damaged file is left out: {message}." for message in messages[:_SHOWN_FILES]]
+        warnings = [f"A file is left out: {message}." for message in messages[:_SHOWN_FILES]]
         if len(messages) > _SHOWN_FILES:
-            warnings.append(f"{len(messages) - _SHOWN_FILES} more damaged files are left out.")
+            warnings.append(f"{len(messages) - _SHOWN_FILES} more files are left out, because they cannot be used.")
         unread = [] if self._is_around_backup else self._unread()
         if unread:
             warnings.append(f"Files that cannot be read are left out ({len(unread)}): {unread[0].message}.")

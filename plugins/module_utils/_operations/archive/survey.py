@@ -57,7 +57,7 @@ class Survey:
     """The `series` and `histories` in a directory's files. `work` is a private directory for decrypted copies.
 
     `strays` are the states in the files that belong to no series, because they are unfinished, unreadable or have other
-    names. `damaged` has a message for each damaged file that was read, and `damaged_backups` the paths of those in a
+    names. `damaged` says why each tried file is unusable, which may be its key, and `damaged_backups` has those in a
     series. Backups from before the Unix time `since` are left out if only their content would describe them.
     """
 

@@ -378,6 +378,21 @@ def test_damaged_header_of_any_one_file_is_not_taken_for_another_key(encrypted):
         path.write_bytes(intact)
 
 
+@pytest.mark.slow
+def test_any_one_file_for_another_key_is_not_called_damaged(encrypted):
+    other = new_key(encrypted.folder / "other.txt").recipient
+    warnings = []
+    for path in list(encrypted.root.glob("*/*.age")):
+        intact = path.read_bytes()
+        age.encrypt(os.devnull, str(path), [other])
+        encrypted.restored()
+        warnings += encrypted.warnings
+        path.write_bytes(intact)
+
+    assert any("cannot decrypt" in warning for warning in warnings)
+    assert [warning for warning in warnings if "damaged" in warning.replace(str(encrypted.root), "")] == []
+
+
 def add_backup_for_another_key(bucket):
     plain = bucket.add_backup("xyz")
     age.encrypt(str(plain), f"{plain}.age", [new_key(bucket.folder / "other.txt").recipient])
