@@ -248,8 +248,8 @@ drill:
       returned: always
       sample: 8a8f1b6a3b2a5d1c
     etcd_version:
-      description: The etcd release that the drill needs. It is the one that the increments have recorded, or else the
-        tested release of the backup's minor version.
+      description: The etcd release for the drill, which need not be the cluster's. It is the one that the increments
+        have recorded, or else the tested release of the backup's minor version, or else the newest tested one.
       type: str
       returned: always
       version_added: 1.0.0

@@ -106,7 +106,7 @@ def _drill(action: Action, options: Result, task_vars: Result, work: str, check_
         finally:
             show_warnings(bucket.warnings)
     needed = needed_release(selected)
-    show(f"The drill needs etcd {needed.release}.")
+    show(needed.text)
     program = options["replay_with"]
     if program == drill.DOWNLOAD:
         program = _download(action, task_vars, needed, work)

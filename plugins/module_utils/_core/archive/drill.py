@@ -27,14 +27,24 @@ _TESTED_3_4 = "3.4.23"
 
 
 class Needed(t.NamedTuple):
-    """The etcd release for a drill. Unless the files have recorded it, any patch of its minor version will do."""
+    """The etcd release for a drill, and the cluster's version in the files: that release, its minor version or None."""
 
     release: str
-    is_recorded: bool
+    recorded: str | None
+
+    @property
+    def text(self) -> str:
+        """What the files show of the cluster's version, and which release the drill suggests."""
+        if self.recorded == self.release:
+            return f"The drill needs etcd {self.release}."
+        if self.recorded:
+            return f"The drill needs etcd {self.recorded}, such as {self.release}. The files record no patch release."
+        return f"The files do not show the cluster's etcd version. If you do not know it, try {self.release}."
 
     @property
     def step(self) -> str:
-        return f"Set replay_with to a binary of etcd {self.release}, or to {DOWNLOAD}, which fetches it."
+        version = self.recorded or "in the cluster's version"
+        return f"Set replay_with to a binary of etcd {version}, or to {DOWNLOAD}, which fetches {self.release}."
 
 
 class DrillData(t.TypedDict):
@@ -89,20 +99,25 @@ def needed_release(cluster_version: str | None, recorded: str) -> Needed:
     """Returns the release that an increment has `recorded`, or else the tested one of the backup's minor version."""
     # During an upgrade, a backup records the versions of all members.
     if versions.parse(recorded) and " " not in recorded:
-        return Needed(
-            recorded if versions.is_pre_release(recorded) else versions.base_version(recorded), is_recorded=True
-        )
-    recommended = versions.RECOMMENDED_VERSIONS.get(versions.minor_of(cluster_version or "") or versions.NEWEST_TESTED)
-    return Needed(recommended.release if recommended else _TESTED_3_4, is_recorded=False)
+        release = recorded if versions.is_pre_release(recorded) else versions.base_version(recorded)
+        return Needed(release, release)
+    minor = versions.minor_of(cluster_version or "")
+    recommended = versions.RECOMMENDED_VERSIONS.get(minor or versions.NEWEST_TESTED)
+    release = recommended.release if recommended else _TESTED_3_4
+    if minor and minor == versions.minor_of(release):
+        return Needed(release, versions.format_minor(minor))
+    # A cluster has the version 3.0 until it has heard from all members.
+    return Needed(release, None)
 
 
 def check_binary(path: str, data_version: str | None, needed: Needed, binary_version: str) -> list[str] | Refusal:
-    """Refuses a binary that cannot read the backup at `path`. Otherwise returns a warning if it is another release."""
+    """Refuses a binary that cannot read the backup at `path`. Otherwise warns if it is known not to be the cluster's."""
     refusal = check_snapshot_version(path, data_version, binary_version)
     if refusal:
         return refusal._replace(next_step=needed.step)
-    has_same_minor = versions.minor_of(binary_version) == versions.minor_of(needed.release)
-    if versions.is_same_release(binary_version, needed.release) or (has_same_minor and not needed.is_recorded):
+    if needed.recorded is None or versions.is_same_release(binary_version, needed.release):
+        return []
+    if needed.recorded != needed.release and versions.minor_of(binary_version) == versions.minor_of(needed.release):
         return []
     return [f"The drill uses etcd {binary_version}, which is not the cluster's version. {needed.step}"]
 
@@ -159,7 +174,7 @@ def unusable_binary(program: str, problem: str, needed: Needed) -> Refusal:
 
 
 def failed_download(problem: str, needed: Needed) -> Refusal:
-    step = f"Correct that, or set replay_with to a binary of etcd {needed.release}."
+    step = f"Check etcd_cluster_mirror and the network to it, or set replay_with to an etcd binary. {needed.text}"
     return Refusal(codes.BINARY_UNAVAILABLE, f"cannot fetch etcd {needed.release}: {problem.rstrip('.')}", step)
 
 

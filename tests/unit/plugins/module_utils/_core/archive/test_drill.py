@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive import drill
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import BACKUP, KnownState
@@ -69,13 +71,14 @@ def test_later_state_in_a_single_file_needs_the_playbook(is_file):
 @pytest.mark.parametrize(
     ("cluster_version", "recorded", "expected"),
     [
-        ("3.6.0", "3.6.2", ("3.6.2", True)),
-        ("3.5.0", "3.5.21+vendor", ("3.5.21", True)),
-        ("3.7.0", "3.7.0-rc.1", ("3.7.0-rc.1", True)),
-        ("3.6.0", "3.6.2 and 3.7.1", (RECOMMENDED_VERSIONS[3, 6].release, False)),
-        ("3.5.0", "", (RECOMMENDED_VERSIONS[3, 5].release, False)),
-        ("3.4.0", "", ("3.4.23", False)),
-        (None, "", (RECOMMENDED_VERSIONS[NEWEST_TESTED].release, False)),
+        ("3.6.0", "3.6.2", ("3.6.2", "3.6.2")),
+        ("3.5.0", "3.5.21+vendor", ("3.5.21", "3.5.21")),
+        ("3.7.0", "3.7.0-rc.1", ("3.7.0-rc.1", "3.7.0-rc.1")),
+        ("3.6.0", "3.6.2 and 3.7.1", (RECOMMENDED_VERSIONS[3, 6].release, "3.6")),
+        ("3.5.0", "", (RECOMMENDED_VERSIONS[3, 5].release, "3.5")),
+        ("3.4.0", "", ("3.4.23", "3.4")),
+        ("3.0.0", "", ("3.4.23", None)),
+        (None, "", (RECOMMENDED_VERSIONS[NEWEST_TESTED].release, None)),
     ],
 )
 def test_the_needed_release_is_the_recorded_or_else_the_tested_one(cluster_version, recorded, expected):
@@ -83,14 +86,21 @@ def test_the_needed_release_is_the_recorded_or_else_the_tested_one(cluster_versi
 
 
 @pytest.mark.parametrize(
-    ("binary", "is_recorded", "count"),
-    [("3.6.2", True, 0), ("3.6.9", True, 1), ("3.6.9", False, 0), ("3.7.1", False, 1)],
+    ("binary", "recorded", "count"),
+    [("3.6.2", "3.6.2", 0), ("3.6.9", "3.6.2", 1), ("3.6.9", "3.6", 0), ("3.7.1", "3.6", 1), ("3.7.1", None, 0)],
 )
-def test_another_version_causes_a_warning_that_names_the_needed_one(binary, is_recorded, count):
-    warnings = drill.check_binary("monday", "3.6.0", drill.Needed("3.6.2", is_recorded), binary)
+def test_another_version_causes_a_warning_that_names_the_needed_one(binary, recorded, count):
+    warnings = drill.check_binary("monday", "3.6.0", drill.Needed("3.6.2", recorded), binary)
     assert ["3.6.2" in warning for warning in warnings] == [True] * count
 
 
+@pytest.mark.parametrize("recorded", ["3.6.2", "3.6", None])
+def test_only_the_recorded_version_is_stated_as_needed(recorded):
+    needed = drill.Needed("3.6.2", recorded)
+    stated = re.findall(r"etcd (\d[\d.]*\d)", f"{needed.text} {needed.step}")
+    assert (set(stated), "3.6.2" in needed.text) == ({recorded} - {None}, True)
+
+
 def test_a_binary_that_is_too_old_is_refused_with_the_needed_release():
-    refusal = drill.check_binary("monday", "3.6.0", drill.Needed("3.6.2", is_recorded=True), "3.5.30")
+    refusal = drill.check_binary("monday", "3.6.0", drill.Needed("3.6.2", "3.6.2"), "3.5.30")
     assert (refusal.code, "3.6.2" in refusal.next_step) == ("version_unsupported", True)
