@@ -13,6 +13,7 @@ from .._core.backup.recovery import NOTHING, RECOVER, Consent
 from .._core.backup.survivors import SurvivingData
 from .._core.output.recovery_text import describe_lost_members
 from .._core.records.snapshots import RecoveryData
+from .._core.refusals.advice import PLAYBOOK
 from .._core.state.data_directory import DataDirectory, Replay
 from .._core.state.model import Member
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -43,6 +44,7 @@ def plan_recovery(
     known_states: t.Sequence[t.Mapping[str, t.Any]] = (),
     cluster_name: str = "",
     accept: t.Sequence[str] = (),
+    context: str = PLAYBOOK,
 ) -> RecoveryPlan:
     """Plans how to restore quorum, unless starting members would. Raises Refused, EtcdError, InvalidEndpoint.
 
@@ -59,7 +61,7 @@ def plan_recovery(
     consent = Consent(survivor, frozenset(accept), database_only, cluster_name)
     known = [KnownState(**fields) for fields in known_states]
     with EndpointPool(replace(given, endpoints=(*given.endpoints, *recorded_urls))) as pool:
-        recovery, text = observe_and_plan_recovery(pool, remains, unreachable, consent, known=known)
+        recovery, text = observe_and_plan_recovery(pool, remains, unreachable, consent, known=known, context=context)
     chosen = recovery.survivor
     return {
         "changed": recovery.action != NOTHING,

@@ -17,6 +17,8 @@ from ..backup.survivors import (
     describe_removal,
     lost_members,
 )
+from ..refusals import terms
+from ..refusals.advice import Advice, advise, wording
 from ..refusals.refusal import Refusal
 from ..state.data_directory import Replay
 from ..state.quorum import Quorum
@@ -25,6 +27,10 @@ from .lines import table
 _COLUMNS = 80
 _HEAD = ("HOST", "ETCD", "ROLE", "TERM", "LAST ENTRY", "COMMITTED", "REVISION")
 _UNKNOWN = "-"
+_ADD_MEMBERS = Advice(
+    advise(": list only its hosts and new or wiped ones in the group, and run {}", terms.playbook("deploy")),
+    foreign=", with the tool that manages the cluster",
+)
 
 
 def recovery_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str], survivor: str = "") -> str:
@@ -41,9 +47,9 @@ def recovery_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str]
     return "\n".join(lines) + "\n" + _paragraphs_text(paragraphs)
 
 
-def follow_up_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str], survivor: str) -> str:
+def follow_up_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str], survivor: str, context: str) -> str:
     """Returns the paragraphs with which the plan of a recovery ends."""
-    return _paragraphs_text(follow_up_steps(len(hosts), describe_lost_members(hosts, survivor), unreachable))
+    return _paragraphs_text(follow_up_steps(len(hosts), describe_lost_members(hosts, survivor), unreachable, context))
 
 
 def describe_lost_members(hosts: t.Sequence[SurvivingData], survivor: str) -> list[str] | None:
@@ -55,7 +61,9 @@ def describe_lost_members(hosts: t.Sequence[SurvivingData], survivor: str) -> li
     return [f"{member.name or 'an unstarted one'} ({', '.join(member.peer_urls)})" for member in members]
 
 
-def follow_up_steps(size: int, lost: t.Sequence[str] | None, unreachable: t.Sequence[str]) -> t.Iterator[str]:
+def follow_up_steps(
+    size: int, lost: t.Sequence[str] | None, unreachable: t.Sequence[str], context: str
+) -> t.Iterator[str]:
     """Yields what a recovery on `size` hosts leaves to the user. `lost` is None if the lost members are unknown."""
     if lost or unreachable or lost is None:
         step = "Keep the lost hosts switched off or disconnected until they are wiped: they can revive the old cluster."
@@ -65,11 +73,9 @@ def follow_up_steps(size: int, lost: t.Sequence[str] | None, unreachable: t.Sequ
             step += f" Unreachable hosts: {', '.join(unreachable)}."
         yield step
     if not Quorum(size, size).fault_tolerance:
-        yield (
-            f"The new cluster is on {size} {'host' if size == 1 else 'hosts'}, and tolerates no failure. Add members "
-            "until it has three: list only its hosts and new or wiped ones in the group, and run quorum.etcd.deploy. "
-            "If another tool manages the cluster, add them with that tool."
-        )
+        members = "one member" if size == 1 else f"{size} members"
+        how = wording(_ADD_MEMBERS, context)
+        yield f"With {members}, the new cluster tolerates no failure. Add members until it has three{how}."
 
 
 def _paragraphs_text(paragraphs: t.Iterable[str]) -> str:

@@ -16,6 +16,7 @@ from ..._core.backup.recovery import RECOVER, Consent, Recovery, recover
 from ..._core.backup.survivors import SurvivingData
 from ..._core.output.recovery_text import follow_up_text, recovery_text
 from ..._core.refusals import refusal as codes
+from ..._core.refusals.advice import PLAYBOOK
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster
 from ..._core.state.quorum import Quorum
@@ -38,13 +39,14 @@ def observe_and_plan_recovery(
     consent: Consent,
     clock: Clock = time,
     known: t.Sequence[KnownState] = (),
+    context: str = PLAYBOOK,
 ) -> tuple[Recovery, str]:
     """Returns the recovery plan and its report. Raises Refused, EtcdError, InvalidEndpoint."""
     verdict = recover(_observe_after_election(pool, clock), hosts, consent, known)
     text = recovery_text(hosts, unreachable, consent.survivor)
     leads_to_recovery = verdict.code in _BEFORE_RECOVERY if isinstance(verdict, Refusal) else verdict.action == RECOVER
     if leads_to_recovery:
-        text += follow_up_text(hosts, unreachable, consent.survivor)
+        text += follow_up_text(hosts, unreachable, consent.survivor, context)
     if not isinstance(verdict, Refusal):
         return verdict, text
     if verdict.code == codes.QUORUM_ALIVE:

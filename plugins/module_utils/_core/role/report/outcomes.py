@@ -9,6 +9,7 @@ import typing as t
 
 from ...discovery.pods import parked_path
 from ...output.recovery_text import follow_up_steps
+from ...refusals.advice import FOREIGN, PLAYBOOK
 from ...tls.ca_state import SIGNING, TRUSTED
 from ...tls.expiry import ExpiringCertificate, expiring_on, expiry_lines
 from ..clients.client_checks import client_notes
@@ -214,7 +215,8 @@ def _recovery_notes(run: Run) -> Notes:
     if recovery["action"] == "start":
         yield _change("Started the members that an interrupted run had stopped.")
     if recovery["action"] == "recover" or restoration.is_resumed(run):
-        yield from map(_next_step, follow_up_steps(len(run.hosts), recovery["lost_members"], run.lost_hosts))
+        context = FOREIGN if run.desired["is_foreign"] else PLAYBOOK
+        yield from map(_next_step, follow_up_steps(len(run.hosts), recovery["lost_members"], run.lost_hosts, context))
     if recovery["action"] != "recover" or not run.restored:
         return
     snapshot = run.snapshot["snapshot"]

@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.recovery_
     follow_up_text,
     recovery_text,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import FOREIGN, PLAYBOOK
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.data_directory import DataDirectory, Replay
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member, hex_id
@@ -462,18 +463,19 @@ def test_a_directory_that_cannot_be_used_says_why():
 def test_a_member_is_lost_unless_a_reachable_host_has_its_data_or_address(others, expected):
     hosts = [left("m1"), *others]
     assert [member.name for member in lost_members(hosts, "m1")] == expected
-    assert THREE[2].peer_urls[0] in follow_up_text(hosts, [], "m1")
+    assert THREE[2].peer_urls[0] in follow_up_text(hosts, [], "m1", PLAYBOOK)
 
 
 @pytest.mark.parametrize("host", [blank("m1"), left("m1", term=1)])
 def test_lost_hosts_stay_off_although_their_names_are_unknown(host):
     assert lost_members([host], "m1") is None
-    assert "switched off" in follow_up_text([host], [], "m1")
+    assert "switched off" in follow_up_text([host], [], "m1", PLAYBOOK)
 
 
 @pytest.mark.parametrize(("size", "count"), [(1, 1), (2, 1), (3, 0), (4, 0)])
 def test_members_are_added_if_no_failure_is_tolerated(size, count):
-    assert ["quorum.etcd.deploy" in step for step in follow_up_steps(size, [], [])] == [True] * count
+    assert ["quorum.etcd.deploy" in step for step in follow_up_steps(size, [], [], PLAYBOOK)] == [True] * count
+    assert ["quorum.etcd.deploy" in step for step in follow_up_steps(size, [], [], FOREIGN)] == [False] * count
 
 
 # Damaged WAL
