@@ -6,3 +6,4 @@ bugfixes:
   - recover - the plan and the summary name the lost members and say to keep their hosts off, even if those have left the group. They also say to add members if the new cluster tolerates no failure.
   - restore, etcd_backup - a file that the identity cannot decrypt is no longer called damaged, and the refusal for the resulting gap names the identity.
   - etcd_backup - a drill states an etcd release as needed only if the files record it. It no longer warns that a binary is not the cluster's version if that is unknown.
+  - No next step is only to fix the problem. After a file error, it names the permissions, the free space, the mount or the path, whichever has caused it.

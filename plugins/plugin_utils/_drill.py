@@ -95,7 +95,8 @@ def _drill(action: Action, options: Result, task_vars: Result, work: str, check_
     output = options["output"]
     location = parse_location(options["src"])
     if location is None:
-        raise Refused(unusable_path(options["src"], "a drill needs a directory with backups"))
+        step = "Set src to the downloaded directory. To test a single file, use rehearse_with instead of replay_with."
+        raise Refused(unusable_path(options["src"], "a drill needs a directory with backups", step))
     if output:
         require_output(output)
     with progress(lambda: f"Reading {location.directory}"):

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import yaml
 
+from ..module_utils._core.refusals.file_errors import file_step
 from ..module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ..module_utils._formats.bounded import read_bytes
 from ..module_utils._operations.cluster.exceptions import Refused
@@ -39,7 +40,8 @@ def save_variables(directory: str, groups: Variables, hosts: Variables, check_mo
             flush(*map(str, texts))
     except (OSError, UnicodeError) as error:
         message = f"cannot save the variables in {directory}: {error}"
-        raise Refused(Refusal(PATH_UNUSABLE, message, "Correct that.")) from None
+        step = file_step(error) if isinstance(error, OSError) else "Convert its variable files to UTF-8."
+        raise Refused(Refusal(PATH_UNUSABLE, message, step)) from None
     text = "\n".join(f"# {path.relative_to(directory or os.devnull)}\n{added}" for path, added in additions.items())
     return {"changed": bool(additions), "files": list(map(str, additions)), "text": text, "diff": {"prepared": text}}
 

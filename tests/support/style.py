@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Callable, Iterable
 
 Rule = Callable[[ast.AST], str]
@@ -15,6 +16,11 @@ _COMPREHENSIONS = (ast.GeneratorExp, ast.ListComp, ast.SetComp, ast.DictComp)
 _BUILTIN_GENERICS = {"dict", "frozenset", "list", "set", "tuple", "type"}
 # Words that end like a verb in the third person, and often begin an aside.
 _NOT_VERBS = {"Always", "As", "Besides", "Hosts", "Its", "Members", "Others", "Perhaps", "This", "Thus", "Unless"}
+_EMPTY_STEP = re.compile(
+    r"\b(fix|correct|resolve|solve|repair) ((the|that|this) (problem|cause|error|issue)s?\b(?! of)|that\b(?! \w)"
+    r"|that (first|or)\b)|^(fix|correct) (it|this)[.,]",
+    re.IGNORECASE,
+)
 
 
 def vague_name(node: ast.AST) -> str:
@@ -83,6 +89,13 @@ def docstring_without_verb(node: ast.AST) -> str:
     if word.isalpha() and word.istitle() and word.endswith("s") and word not in _NOT_VERBS:
         return ""
     return 'begin the docstring with what the function does, such as "Returns ..."'
+
+
+def empty_next_step(node: ast.AST) -> str:
+    """Rejects a message that says to fix a problem without saying how."""
+    if isinstance(node, ast.Constant) and isinstance(node.value, str) and _EMPTY_STEP.search(node.value):
+        return "say what to change or where to look; for a file error, use file_step"
+    return ""
 
 
 def evaluated_generic(node: ast.AST) -> str:

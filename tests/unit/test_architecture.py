@@ -43,6 +43,7 @@ PURE = {
     "datetime",
     "difflib",
     "enum",
+    "errno",
     "functools",
     "hashlib",
     "ipaddress",

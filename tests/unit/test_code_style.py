@@ -14,7 +14,7 @@ from tests.support.style import STRUCTURE, WORDING, style_problems
 
 ROOT = Path(__file__).resolve().parents[2]
 RULES_BY_PATTERN = {
-    "plugins/**/*.py": (*STRUCTURE, *WORDING, style.evaluated_generic),
+    "plugins/**/*.py": (*STRUCTURE, *WORDING, style.evaluated_generic, style.empty_next_step),
     "tests/integration/modules/test_member_*.py": (*STRUCTURE, style.vague_name),
     "tests/unit/plugins/module_utils/*/member/**/*.py": (*STRUCTURE, style.vague_name),
     "tests/robustness/**/*.py": WORDING,
@@ -58,6 +58,10 @@ def test_files_follow_the_style_rules(pattern):
         (style.evaluated_generic, "t.cast(list[str], names)"),
         (style.evaluated_generic, "Names = t.Optional[list[str]]"),
         (style.evaluated_generic, "class Names(list[str]): pass"),
+        (style.empty_next_step, "'Fix the problem, then run this again.'"),
+        (style.empty_next_step, "f'{error}. Correct that, then run this again.'"),
+        (style.empty_next_step, "'Correct that'"),
+        (style.empty_next_step, "'Resolve the cause, and run {}.'"),
         (style.assignment_as_loop, "[member for host in hosts for member in [member_of(host)]]"),
         (style.docstring_without_verb, "def watch(): 'The other types are recognized by their program.'"),
         (style.docstring_without_verb, "def watch(): 'Its path, if any.'"),

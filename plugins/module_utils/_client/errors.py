@@ -98,7 +98,7 @@ class EtcdError(Exception):
     `endpoint`: the URL of the endpoint.
     `server_message`: etcd's error message; empty if etcd did not respond.
     `sent`: the request may have reached the server, so a change may still be applied.
-    `next_step`: how to fix the problem; empty if unknown.
+    `next_step`: what the user should do; empty if unknown.
     `lacks_token`: the request failed only because no token could be fetched, for example without quorum.
     `reason`: the cause alone, if the call failed without a response from etcd.
     """

@@ -11,6 +11,7 @@ import typing as t
 from os.path import expanduser
 from types import MappingProxyType
 
+from .._core.refusals.file_errors import file_step
 from .._formats.bounded import read_bytes
 from .._operations.host import git_ignore
 from .._operations.host.atomic import flush, rename, replacing
@@ -77,8 +78,11 @@ def write_cas(
                 rename(source, path)
     except UnusableKey as problem:
         raise Failed(str(problem)) from problem
-    except (OSError, ValueError) as error:
-        raise Failed(f"Cannot write the CAs: {error}. Correct that, or change etcd_cluster_ca_dir.") from error
+    except OSError as error:
+        raise Failed(f"Cannot write the CAs in etcd_cluster_ca_dir: {error}. {file_step(error)}") from error
+    except ValueError as error:
+        step = "Restore etcd_cluster_ca_dir from a backup, or set it to another directory."
+        raise Failed(f"Cannot write the CAs: {error}. {step}") from error
     return {
         "changed": any((creates_directory, restrict, encrypt, missing_cas, keys, certificates, copies, due_renames))
     }

@@ -9,6 +9,7 @@ import contextlib
 import typing as t
 
 from .._core.deploy.run_lease import check_still_held
+from .._core.refusals.file_errors import file_step
 from .._core.refusals.refusal import Refusal
 from .._operations.cluster.exceptions import Refused
 from .._operations.host.host_files import HostFileProblem
@@ -53,7 +54,7 @@ def locked_change(record: str, service: str, wait_timeout: float) -> t.Iterator[
     except HostFileProblem as problem:
         raise Failed(f"{problem}.") from problem
     except OSError as error:
-        raise Failed(f"{error.filename or record}: {error.strerror}. Correct that, then run this again.") from error
+        raise Failed(f"{error.filename or record}: {error.strerror}. {file_step(error)}") from error
 
 
 def require_lease(unit: str, run_id: str) -> None:

@@ -30,7 +30,7 @@ def exception_result(cause: Exception) -> Result:
     if isinstance(cause, Failed):
         return {"failed": True, "msg": str(cause), **cause.fields}
     if isinstance(cause, RecursionError):
-        nested = LimitExceeded("an input", "it is nested too deeply", "Correct it. Run with -vvv to see what read it.")
+        nested = LimitExceeded("an input", "it is nested too deeply", "Flatten it. Run with -vvv to see what read it.")
         return {**exception_result(nested), "traceback": traceback.format_exc()}
     if isinstance(cause, PermissionError):
         return {"failed": True, "msg": f"{cause}. Run this as root (become).", "traceback": traceback.format_exc()}

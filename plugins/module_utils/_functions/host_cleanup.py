@@ -9,6 +9,7 @@ import os
 import typing as t
 
 from .._client.errors import EtcdError
+from .._core.refusals.file_errors import file_step
 from .._operations.host import cleanup
 from .._operations.host.programs import run_in_task
 from .results import Failed, Outcome
@@ -38,6 +39,6 @@ def clean_up(
     except EtcdError as error:
         raise Failed(f"{error.message}. {error.next_step}") from error
     except OSError as error:
-        raise Failed(f"Cannot delete {error.filename}: {error.strerror}. Correct that, then run this again.") from error
+        raise Failed(f"Cannot delete {error.filename}: {error.strerror}. {file_step(error)}") from error
     diff = {"before": "".join(f"{path}\n" for path in deleted), "after": ""}
     return {"changed": bool(deleted), "deleted": deleted, "remaining": remaining, "diff": diff}

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 
 from .._core.records.disposal import Digests, StoredData
+from .._core.refusals.file_errors import file_remedy
 from .._operations.backup.past_revisions import past_revisions
 from .._operations.data.data_copy import digest_data, was_copied
 from .._operations.data.database_file import database_path
@@ -76,8 +77,8 @@ def keep(*, data_dir: str, suffix: str, wal_dir: str = "", check_mode: bool = Fa
         kept = keep_data(data_dir, wal_dir, suffix, check_mode)
     except OSError as error:
         raise Failed(
-            f"Cannot set aside the data in {data_dir}, so it was not deleted: {error}. Correct that or move the "
-            "data away, then run this again."
+            f"Cannot set aside the data in {data_dir}, so it was not deleted: {error}. {file_remedy(error)}. "
+            "Or move the data away yourself. Then run this again."
         ) from error
     return {"changed": bool(kept), "kept": kept, "diff": {"before": "", "after": _lines(kept)}}
 

@@ -13,6 +13,7 @@ import contextlib
 import typing as t
 
 from .._client.errors import RESTART_FAILED, EtcdError
+from .._core.refusals.file_errors import file_step
 from .._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.rejoin import Rejoin
@@ -217,7 +218,7 @@ def activate_restored(
 
 def _path_refusal(error: OSError, data_dir: str) -> Refused:
     message = f"cannot prepare {error.filename or data_dir}: {error.strerror}"
-    return Refused(Refusal(PATH_UNUSABLE, message, "Repair the disk or the path, then run this again."))
+    return Refused(Refusal(PATH_UNUSABLE, message, file_step(error)))
 
 
 def record_dependents(*, service: str = "etcd", check_mode: bool = False) -> Outcome:

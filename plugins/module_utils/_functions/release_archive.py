@@ -14,6 +14,7 @@ import time
 import typing as t
 import urllib.parse
 
+from .._core.refusals.file_errors import file_remedy
 from .._core.state.text import decode_text
 from .._formats.bounded import MAX_DATA_BYTES, open_file, read_chunks, read_stream
 from .._operations.host.atomic import rename
@@ -105,7 +106,7 @@ class Release:
                 self._download(source, path, checksum)
         except OSError as error:
             raise MirrorError(
-                f"Cannot write to {directory}: {error.strerror}. Correct that, or set etcd_cluster_download_dir."
+                f"Cannot write to {directory}: {error.strerror}. {file_remedy(error)}. Or set etcd_cluster_download_dir."
             ) from error
         return path, True
 

@@ -12,7 +12,7 @@ import contextlib
 import os
 import typing as t
 
-from .._core.backup.snapshot_refusals import damaged, unusable_path
+from .._core.backup.snapshot_refusals import damaged, file_error
 from .._operations.backup import staging as staged_files
 from .._operations.cluster.exceptions import Refused
 from .._operations.host.digest import file_digest
@@ -39,7 +39,7 @@ def refusing_os_errors(path: str) -> t.Iterator[None]:
     try:
         yield
     except OSError as error:
-        raise Refused(unusable_path(error.filename or path, error.strerror or str(error))) from error
+        raise Refused(file_error(path, error)) from error
 
 
 def make_room(*, staging: str, size: int) -> Outcome:

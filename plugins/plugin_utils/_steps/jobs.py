@@ -149,7 +149,11 @@ def run_once(step: Step) -> Result:
     step.when(due, "a job was installed on this host, and does not wait for a stopped member")
     failures = "\n".join(filter(None, [_run_job(step, job) for job in due]))
     if failures:
-        next_step = "Everything else is done. Fix the cause, and run the playbook again."
+        identifiers = " ".join(f"--identifier {job['unit']}" for job in due)
+        next_step = (
+            f"Everything else is done. Read the whole log with journalctl {identifiers}, correct the command, key or "
+            "directory that it names, and run the playbook again."
+        )
         step.fail(Failure(JOB_FAILED, failures.rstrip(". \n"), next_step))
     return {}
 

@@ -11,6 +11,7 @@ import typing as t
 
 from ...filter.prometheus_targets import prometheus_targets
 from ...module_utils._core.records.cluster import Membership, StatusData
+from ...module_utils._core.refusals.file_errors import file_step
 from ...module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ...module_utils._core.role.identity.identity_report import clusters_text
 from ...module_utils._core.role.report import changes
@@ -78,7 +79,7 @@ def write_monitoring_files(step: Step) -> Result:
         if step.may_write:
             flush(*(f"{directory}/{file}" for file in files))
     except OSError as error:
-        step.refuse(Refusal(PATH_UNUSABLE, f"cannot write {error.filename}: {error.strerror}", "Check the disk."))
+        step.refuse(Refusal(PATH_UNUSABLE, f"cannot write {error.filename}: {error.strerror}", file_step(error)))
     return {}
 
 

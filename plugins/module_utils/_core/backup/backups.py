@@ -18,7 +18,7 @@ from ..state.sizes import size_text
 _MIB = 1024 * 1024
 _MIN_BACKUP_SECONDS = 3600
 _MIN_OFFSITE_SECONDS = 600
-_REPEAT_ON_CONTROLLER = advise("Resolve the cause, and run {}.", terms.playbook("backup"))
+_REPEAT_ON_CONTROLLER = advise("Run {}, which says what to repair if it fails again.", terms.playbook("backup"))
 
 
 def backup_seconds(size: int) -> int:

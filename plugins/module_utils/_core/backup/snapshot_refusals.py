@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from ..refusals import refusal as codes
 from ..refusals.advice import Advice
+from ..refusals.file_errors import file_step
 from ..refusals.refusal import Refusal
 
 # These show that a file is damaged. After any other refusal, it may be intact.
@@ -64,8 +65,13 @@ def without_majority(members: str) -> Refusal:
     )
 
 
-def unusable_path(path: str, reason: str) -> Refusal:
-    return Refusal(codes.PATH_UNUSABLE, f"{path} cannot be used: {reason}", "Fix the problem, then run this again.")
+def unusable_path(path: str, reason: str, next_step: str) -> Refusal:
+    return Refusal(codes.PATH_UNUSABLE, f"{path} cannot be used: {reason}", next_step)
+
+
+def file_error(path: str, error: OSError) -> Refusal:
+    """Returns the refusal for a failed read or write. It names `path` unless the error has its own."""
+    return unusable_path(error.filename or path, error.strerror or str(error), file_step(error))
 
 
 def check_disk_space(directory: str, needed: int, free: int) -> Refusal | None:

@@ -62,7 +62,8 @@ def uncompared_members(observation: Observation) -> t.Iterator[Finding]:
         elif copy and not (copy.digests or copy.damage):
             reasons.append(f"{member['name']}: {copy.problem}")
     if reasons:
-        finding = not_compared("a database was not read", "Correct that, and run this again on the whole group.")
+        step = "Run this again as root (become) on the whole group, with the host of every member in it."
+        finding = not_compared("a database was not read", step)
         yield finding._replace(evidence=tuple(reasons))
 
 

@@ -142,7 +142,7 @@ def _uninspected_host_findings(roster: Roster) -> t.Iterator[Finding]:
         if refusal and refusal.code in (codes.DISK_ERROR, codes.DISK_READ_ONLY):
             yield Finding(refusal.code, f"On {host}, {refusal.message}.", refusal.next_step, name)
             continue
-        step = "Correct that error, and run this again."
+        step = f"Check that Ansible can run Python as root on {host}. Run this again with -vvv to see the failed call."
         yield Finding("inspection_failed", f"The host {host} could not be inspected.", step, name, (error,))
     if observation.skipped:
         message = f"This run excludes {', '.join(observation.skipped)}, and has inspected only the other hosts."

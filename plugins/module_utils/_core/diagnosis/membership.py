@@ -14,7 +14,10 @@ from ..state.steps import ADD_LEARNER, ADD_VOTER, REMOVE, UPDATE_PEER_URLS
 from . import manual, repairs
 from .roster import Roster, label_of
 
-_UPDATE = Advice(advise("Run {}.", terms.playbook("deploy")), foreign="Correct that, or run etcdctl member update.")
+_UPDATE = Advice(
+    advise("Run {}.", terms.playbook("deploy")),
+    foreign="Correct initial-advertise-peer-urls in its configuration, or run etcdctl member update.",
+)
 
 
 def hostless_members(roster: Roster, reported: t.Iterable[Finding]) -> t.Iterator[Finding]:

@@ -144,7 +144,7 @@ def _silent_learner_remedy(cluster: Cluster, learner: Member) -> Text:
     urls = ", ".join(learner.peer_urls)
     if transfer is not None and not transfer.is_connected:
         disconnected = f"The leader has no connection to it. Check its log and the network to {urls}."
-        return with_source_address_check(f"{disconnected} If it has exited, correct the cause and restart it.", learner)
+        return with_source_address_check(f"{disconnected} If it has exited, its log says why.", learner)
     if transfer is not None and transfer.is_unconfirmed:
         return advise(
             "The leader has begun to send a snapshot to {}, but has no response from there yet. Run this again with a "

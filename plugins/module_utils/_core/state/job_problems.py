@@ -62,7 +62,7 @@ def _repeat_step(problems: t.Sequence[JobProblem]) -> str:
     for unit in dict.fromkeys(problem.unit for problem in problems):
         hosts = _hosts(problem for problem in problems if problem.unit == unit)
         commands.append(f"systemctl start {unit} on {hosts}")
-    return f"Resolve the cause, and run {', and '.join(commands)}."
+    return f"Read the job's log with journalctl --unit, and repair what it names. Then run {', and '.join(commands)}."
 
 
 def _hosts(problems: t.Iterable[JobProblem]) -> str:

@@ -14,6 +14,7 @@ import typing as t
 from ..._core.backup import encryption, snapshot_refusals
 from ..._core.backup.backups import backup_seconds
 from ..._core.backup.recipients import InvalidRecipients, parse_recipients
+from ..._core.refusals.file_errors import ACCESS, FREE_SPACE
 from ..._core.refusals.refusal import Refusal
 from ..._formats.bounded import read_start
 from ..cluster.exceptions import Refused
@@ -121,7 +122,8 @@ def _file_refusal(source: str, problem: str) -> Refusal:
     """Returns the refusal for a failed decryption. It calls the file damaged only if age's error shows that."""
     if _DAMAGED.match(problem):
         return snapshot_refusals.damaged(source, f"it is truncated or was changed (age: {problem})")
-    return snapshot_refusals.unusable_path(source, f"age has failed on {_CONTROLLER}: {problem}")
+    step = "Install the latest age from https://age-encryption.org, and test it on this file with age --decrypt."
+    return snapshot_refusals.unusable_path(source, f"age has failed on {_CONTROLLER}: {problem}", step)
 
 
 def _require_support_for(source: str) -> None:
@@ -146,13 +148,14 @@ def _convert(options: t.Sequence[str], source: str, target: str, machine: str, i
     if not process.returncode:
         return ""
     if process.returncode < 0:
-        raise Refused(snapshot_refusals.unusable_path(target, f"age got signal {-process.returncode}"))
+        step = f"Check the kernel log (dmesg) on {machine} for a lack of memory, and the user's limits (ulimit -a)."
+        raise Refused(snapshot_refusals.unusable_path(target, f"age got signal {-process.returncode}", step))
     problem = _error_in(process.stderr.decode("utf-8", "replace")) or f"it exited with code {process.returncode}"
     redacted = encryption.without_keys(problem)
     if _WRITE_FAILED.search(problem):
-        raise Refused(snapshot_refusals.unusable_path(target, redacted))
+        raise Refused(snapshot_refusals.unusable_path(target, redacted, f"{FREE_SPACE}."))
     if f" {os.path.abspath(source)}: " in problem:
-        raise Refused(snapshot_refusals.unusable_path(source, redacted))
+        raise Refused(snapshot_refusals.unusable_path(source, redacted, f"{ACCESS}."))
     return redacted
 
 
@@ -186,4 +189,6 @@ def _run(
     except OSError as error:
         raise Refused(encryption.age_missing(machine, error.strerror or str(error))) from error
     except subprocess.TimeoutExpired as error:
-        raise Refused(snapshot_refusals.unusable_path(f"age on {machine}", f"it ran for over {seconds} s")) from error
+        step = "Check the load on that machine's disk, and whether an age plugin waits for its device."
+        refusal = snapshot_refusals.unusable_path(f"age on {machine}", f"it ran for over {seconds} s", step)
+        raise Refused(refusal) from error

@@ -73,7 +73,8 @@ def staged_replacement(path: str) -> t.Iterator[str]:
     require_replaceable(path)
     directory = os.path.dirname(path)
     if os.path.isdir(path) or not os.path.isdir(directory):
-        raise Refused(unusable_path(path, "it is not a file in an existing directory"))
+        step = "Name a file, and create its directory first."
+        raise Refused(unusable_path(path, "it is not a file in an existing directory", step))
     try:
         with staging_file(directory, 0) as candidate:
             yield candidate

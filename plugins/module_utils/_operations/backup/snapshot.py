@@ -262,7 +262,8 @@ def _open_locked(path: str) -> int:
             os.fchmod(descriptor, 0o600)
             return descriptor
     os.close(descriptor)
-    raise Refused(unusable_path(path, "another task is writing it"))
+    step = "Wait for that task to end, or give each task its own path."
+    raise Refused(unusable_path(path, "another task is writing it", step))
 
 
 def _is_same_file(path: str, descriptor: int) -> bool:

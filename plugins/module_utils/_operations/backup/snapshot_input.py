@@ -97,7 +97,7 @@ def _needs_conversion(path: str, skip_hash_check: bool) -> bool:
     if not os.path.exists(path):
         return False
     if not os.path.isfile(path):
-        raise Refused(snapshot_refusals.unusable_path(path, "it is not a regular file"))
+        raise Refused(snapshot_refusals.unusable_path(path, "it is not a regular file", "Name the snapshot's file."))
     if is_encrypted(path):
         raise Refused(encryption.needs_identity(path))
     with open_file(path) as file:

@@ -152,7 +152,7 @@ def with_name(snapshot: Snapshot, path: str) -> Snapshot:
 
 def path_error(path: str, error: OSError) -> Refused:
     """Converts an OSError to a refusal that names the error's file, or else `path`."""
-    return Refused(snapshot_refusals.unusable_path(error.filename or path, error.strerror or str(error)))
+    return Refused(snapshot_refusals.file_error(path, error))
 
 
 def _read_meta(path: str, descriptor: int, size: int) -> Meta:

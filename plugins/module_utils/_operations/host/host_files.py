@@ -13,6 +13,7 @@ import stat
 import typing as t
 from dataclasses import dataclass
 
+from ..._core.refusals.file_errors import file_remedy
 from ..._formats.bounded import read_bytes
 from .atomic import flush, remove_tree
 from .selinux import restore_contexts
@@ -108,7 +109,7 @@ def ensure_files(
         return differences
     except OSError as error:
         raise HostFileProblem(
-            f"{error.filename or 'a file'}: {error.strerror or error}", "Fix the error, then retry"
+            f"{error.filename or 'a file'}: {error.strerror or error}", f"{file_remedy(error)}. Then run this again"
         ) from error
 
 

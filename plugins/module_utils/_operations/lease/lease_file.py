@@ -18,6 +18,7 @@ import time
 import typing as t
 
 from ..._core.deploy.run_lease import Instant, Lease, lease_from_dict, lease_to_dict
+from ..._core.refusals.file_errors import file_remedy
 from ..._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ..._formats.bounded import LimitExceeded, read_bytes
 from ..cluster.exceptions import Refused
@@ -74,7 +75,7 @@ def update_lease(
         return refused.refusal
     except OSError as error:
         reason = os.strerror(error.errno or errno.EIO)
-        raise LeaseProblem(f"cannot access the lease in {directory}: {reason}", "Correct that") from error
+        raise LeaseProblem(f"cannot access the lease in {directory}: {reason}", file_remedy(error)) from error
 
 
 @contextlib.contextmanager

@@ -122,7 +122,8 @@ def _require_complete(selected: Selected, replayed: Snapshot, accept: t.Sequence
 def require_output(path: str) -> None:
     """Refuses a path unless it is free, or has the result of an earlier replay. Raises Refused."""
     if not os.access(os.path.dirname(path), os.W_OK):
-        raise Refused(unusable_path(path, "its directory does not exist, or is not writable"))
+        step = "Create that directory, or set output to a path that this user may write."
+        raise Refused(unusable_path(path, "its directory does not exist, or is not writable", step))
     record = read_record(path)
     if os.path.lexists(path) and not (record and record.replay):
         raise Refused(drill.occupied_output(path))

@@ -33,10 +33,13 @@ UNLESS_READY = "unless_ready"
 # An etcd that cannot join its cluster listens for a moment before it exits.
 _POLL_SECONDS = 2.0
 _CONNECT_SECONDS = 5.0
-_RETRY = "Correct the cause, then run this again."
+_RETRY = (
+    "Correct or revert the setting that the member's log (journalctl) objects to, or run quorum.etcd.status for a "
+    "diagnosis. Then run this again."
+)
 _FIX_FORWARD = (
-    "The new files stay in place. Correct the cause and run quorum.etcd.deploy, or rebuild the member with "
-    "quorum.etcd.replace."
+    "The new files stay in place. Correct the setting that the member's log (journalctl) objects to, and run "
+    "quorum.etcd.deploy. Or rebuild the member with quorum.etcd.replace."
 )
 
 

@@ -12,6 +12,7 @@ import contextlib
 import os
 
 from ..._client.errors import RESTART_FAILED, EtcdError
+from ..._core.refusals.file_errors import file_step
 from ..._core.service.jobs import STATE_DIR
 from ..discovery.schedule import is_role_file
 from ..host.atomic import remove
@@ -65,7 +66,7 @@ def record_dependents(run: Runner, service: str) -> list[str]:
             _FORMAT.write(record_path(service), {"units": units}, 0o644)
         except OSError as error:
             message = f"cannot record the units that depend on {service} in {DIRECTORY}: {error.strerror}"
-            raise EtcdError(RESTART_FAILED, message, next_step="Correct that, then run this again.") from error
+            raise EtcdError(RESTART_FAILED, message, next_step=file_step(error)) from error
     return units
 
 

@@ -29,7 +29,8 @@ def systemctl(run: Runner, *arguments: str) -> None:
     code, _output, errors = run(["systemctl", *arguments])
     if code:
         message = f"systemctl {' '.join(arguments)}: {errors.strip() or f'exit code {code}'}"
-        raise EtcdError(RESTART_FAILED, message, next_step="Correct that, then run this again.")
+        step = "Check the unit with systemctl status and journalctl --unit on that host, then run this again."
+        raise EtcdError(RESTART_FAILED, message, next_step=step)
 
 
 def change_links(run: Runner, *arguments: str) -> None:

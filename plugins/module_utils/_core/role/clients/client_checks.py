@@ -60,7 +60,10 @@ def _client_failure(lines: t.Sequence[str]) -> Failure | None:
     """Returns a failure with these lines as its message, or None if there are no lines."""
     if not lines:
         return None
-    step = f"Fix the cause, and run the playbook again. {_WITHOUT_CLIENTS}"
+    step = (
+        "Check that client's host, and its dest, owner and reload_command in etcd_cluster_clients. Then run the "
+        f"playbook again. {_WITHOUT_CLIENTS}"
+    )
     return Failure(CLIENT_FAILED, "\n".join(lines).rstrip("."), step)
 
 

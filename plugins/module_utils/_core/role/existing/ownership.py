@@ -281,7 +281,10 @@ def _start_problems(instance: InstanceData) -> t.Iterator[tuple[str, str]]:
     if instance["supervisor"]["kind"] == NONE:
         yield "neither systemd nor a kubelet runs it", "Run etcd as a systemd unit first."
     if instance["start_problem"]:
-        yield instance["start_problem"], "Correct that first."
+        yield (
+            instance["start_problem"],
+            "Edit its unit or manifest so that it runs etcd directly, and sets each flag once.",
+        )
     if instance["lacks_kubelet"]:
         yield "no kubelet is running", "Start the kubelet first."
     if is_on(at_next_start.get("force-new-cluster", "")):

@@ -17,6 +17,8 @@ from ..install.jobs import managed_jobs
 from ..run.operations import operation_of
 from .selection import describe_instance, is_unit
 
+_MAKE_READABLE = "Start etcd directly, with flags, variables or a valid configuration file that root can read"
+
 
 def check_understood(options: Options, unknown: t.Iterable[InstanceData]) -> Refusal | None:
     """Refuses a run that writes or stops anything if an unrecognized etcd may be its target."""
@@ -77,10 +79,10 @@ def _next_step(instance: InstanceData, options: Options) -> str:
     kind = instance["supervisor"]["kind"]
     name = instance["supervisor"]["name"]
     if kind != SYSTEMD:
-        return "Correct that. If the run is about another etcd, stop this one and set etcd_cluster_service."
+        return f"{_MAKE_READABLE}. If the run is about another etcd, stop this one and set etcd_cluster_service."
     if options["instance"].get("problem"):
         return f"Also set {', '.join(_missing_variables(instance, options))} for this host."
-    remedy = "Correct that" if instance["running"] else f"Run systemctl start {name}, so that its process can be read"
+    remedy = _MAKE_READABLE if instance["running"] else f"Run systemctl start {name}, so that its process can be read"
     set_variables = f"set etcd_cluster_service={name} and etcd_cluster_data_dir to its data directory"
     leave_alone = "To leave it alone, stop and disable it, and set etcd_cluster_service to another unit."
     if operation_of(options).on_foreign:

@@ -129,7 +129,8 @@ def check_hold(run: Run, result: t.Mapping[str, t.Any]) -> t.Iterator[Refusal]:
         yield Refusal(
             BINARY_UNAVAILABLE,
             f"cannot hold the etcd packages on {run.host}: {result['stderr'] or result['msg']}".rstrip("."),
-            "Fix that cause; dnf needs its versionlock plugin. If unattended upgrades exclude etcd in another way, set "
+            "With dnf, install its versionlock plugin. With apt, wait until no other process holds its lock. "
+            "If unattended upgrades exclude etcd in another way, set "
             "etcd_cluster_hold_packages to false.",
         )
 

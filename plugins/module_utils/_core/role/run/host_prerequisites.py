@@ -239,7 +239,8 @@ def download_failure(run: Run, cause: str, free: int | None) -> Refusal:
     return Refusal(
         codes.BINARY_UNAVAILABLE,
         f"cannot stage the etcd binaries on {run.host}. No member was restarted. {cause}".rstrip("."),
-        "Fix that cause or correct etcd_cluster_packages, and run the playbook again.",
+        "Check the host's free space, and that its repositories have etcd_cluster_packages in this version. Then run "
+        "the playbook again.",
     )
 
 

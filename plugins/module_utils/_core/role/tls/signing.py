@@ -119,7 +119,7 @@ def signing_note(run: Run) -> str:
 def unusable_ca_dir(problems: t.Sequence[str]) -> list[Refusal]:
     """Returns the refusals for the problems that prevent creating CAs in the CA directory."""
     return refusals_from_problems(
-        codes.PATH_UNUSABLE, problems, "Correct that or etcd_cluster_ca_dir, and run this again."
+        codes.PATH_UNUSABLE, problems, "Set etcd_cluster_ca_dir to a directory that this user may read and write."
     )
 
 
