@@ -7,3 +7,4 @@ bugfixes:
   - restore, etcd_backup - a file that the identity cannot decrypt is no longer called damaged, and the refusal for the resulting gap names the identity.
   - etcd_backup - a drill states an etcd release as needed only if the files record it. It no longer warns that a binary is not the cluster's version if that is unknown.
   - No next step is only to fix the problem. After a file error, it names the permissions, the free space, the mount or the path, whichever has caused it.
+  - status - the advised removal of a member with wrong data no longer overrides the quorum check if the remaining members cannot reach each other. With several wrong members, each removal is judged after the earlier ones.

@@ -18,8 +18,8 @@ from .._core.output.report import cluster_data, member_status_data, move_data, r
 from .._core.records.cluster import PlannedMoves, StatusData
 from .._core.refusals.advice import MODULE
 from .._core.state.finding import Finding
-from .._core.state.model import Cluster, hex_id
-from .._core.state.quorum import is_healthy_cluster
+from .._core.state.model import CORRUPT, Cluster, hex_id
+from .._core.state.quorum import has_alarm, is_healthy_cluster
 from .._core.state.version_skew import VersionsData, versions_data
 from .._operations.cluster.disks import explain_login_refusal, with_slow_disks
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -53,11 +53,12 @@ class HashData(t.TypedDict):
 
 
 class _Requested(PlannedMoves, total=False):
-    """The fields that are only returned with `count_keys`, `hash` and `desired_members`."""
+    """The fields that are only returned with `count_keys`, `hash` and `desired_members`, or to the role."""
 
     key_count: int | None
     hash: HashData
     refusal: Result | None
+    _blocked_by_alarms: list[list[str]]
 
 
 class ClusterInfo(StatusData, VersionsData, _Requested):
@@ -106,6 +107,12 @@ def describe_cluster(
         from .._core.health.advised_tasks import with_possible_steps  # pylint: disable=import-outside-toplevel
 
         problems = with_possible_steps(cluster, problems)
+
+    if context != MODULE and has_alarm(cluster, CORRUPT):
+        # Imported lazily: the alarm is rare.
+        from .._core.health.alarm_override import removals_blocked_by_alarms  # pylint: disable=import-outside-toplevel
+
+        requested["_blocked_by_alarms"] = removals_blocked_by_alarms(cluster)
 
     if desired is not None:
         requested["plan"], requested["refusal"] = _plan_membership(cluster, desired)

@@ -143,7 +143,7 @@ def wrong_data_step(roster: Roster, wrong: t.Container[str]) -> Text:
 
 def _corrupt_alarm_step(roster: Roster, wrong_hosts: t.Sequence[MemberHost]) -> Advice:
     """Returns the step that replaces the members with wrong data while the CORRUPT alarm is active."""
-    removals = join_advice(" and ", (_removal_of_corrupt(roster, host) for host in wrong_hosts))
+    removals = join_advice(" and ", _removals_of_corrupt(roster, wrong_hosts))
     disarm = terms.playbook("maintain", accept=codes.CORRUPTION_PASSED)
     rejoin: Text = "quorum.etcd.status shows how"
     if len(wrong_hosts) == 1 and _can_join(wrong_hosts[0]):
@@ -152,12 +152,15 @@ def _corrupt_alarm_step(roster: Roster, wrong_hosts: t.Sequence[MemberHost]) -> 
     return advise(template, removals, disarm, rejoin)
 
 
-def _removal_of_corrupt(roster: Roster, host: MemberHost) -> Advice:
-    """Returns the removal of a member with wrong data, with an override if only the alarms would refuse it."""
-    # A leader with wrong data raises the alarm for the others. They count as unhealthy, but they still vote.
-    if roster.do_only_alarms_block_removal(host):
-        return terms.playbook("remove", member=host.name, accept=codes.WOULD_LOSE_QUORUM)
-    return terms.playbook("remove", member=host.name)
+def _removals_of_corrupt(roster: Roster, hosts: t.Sequence[MemberHost]) -> t.Iterator[Advice]:
+    """Yields the removal of each host's member in turn, with an override if only the alarms would refuse it."""
+    blocked = roster.seen.cluster.get("_blocked_by_alarms", ())
+    for count, host in enumerate(hosts, 1):
+        removed_ids = sorted(member["id"] for member in roster.members_of(hosts[:count]) if not member["is_learner"])
+        if removed_ids in blocked:
+            yield terms.playbook("remove", member=host.name, accept=codes.WOULD_LOSE_QUORUM)
+        else:
+            yield terms.playbook("remove", member=host.name)
 
 
 def readmit_step(roster: Roster, host: MemberHost) -> Text:

@@ -11,7 +11,7 @@ from functools import cached_property
 
 from ..records.evidence import KnownMember
 from ..state.hosts import DATA
-from ..state.quorum import LAG_LIMIT, Quorum
+from ..state.quorum import Quorum
 from .observation import MemberHost, Observation
 
 
@@ -22,15 +22,6 @@ def label_of(member: KnownMember) -> str:
 
 def responds(member: KnownMember) -> bool:
     return bool(dict(member).get("reachable"))
-
-
-def _is_healthy(member: KnownMember) -> bool:
-    return bool(dict(member).get("healthy"))
-
-
-def _votes_despite_alarm(member: t.Mapping[str, t.Any]) -> bool:
-    """Returns whether a member that has an alarm follows a leader, and has caught up with it."""
-    return bool(member.get("alarms") and member["leader"]) and member["raft_lag"] <= LAG_LIMIT
 
 
 @dataclass(frozen=True)
@@ -138,14 +129,6 @@ class Roster:
             return False
         quorum = self.surviving_quorum if self.seen.is_rejected else self.available_quorum
         return not quorum.holds
-
-    def do_only_alarms_block_removal(self, host: MemberHost) -> bool:
-        """Returns whether the voting members other than the host's are a quorum only if their alarms are ignored."""
-        removed = self.seen.member_of(host)
-        remaining = [member for member in self.seen.members if not member["is_learner"] and member != removed]
-        healthy = [member for member in remaining if _is_healthy(member)]
-        voting = [member for member in remaining if member in healthy or _votes_despite_alarm(member)]
-        return Quorum(len(remaining), len(voting)).holds and not Quorum(len(remaining), len(healthy)).holds
 
     def members_of(self, hosts: t.Iterable[MemberHost]) -> list[KnownMember]:
         return [member for member in map(self.seen.member_of, hosts) if member]

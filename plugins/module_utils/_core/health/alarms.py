@@ -19,9 +19,10 @@ from ..refusals.advice import Advice, advise, in_order, join_advice
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
 from ..state.model import CORRUPT, NOSPACE, Alarm, Cluster, Member, Status
-from ..state.projection import project, without_alarms, without_nospace
+from ..state.projection import without_alarms
 from ..state.quorum import alarms_of, has_alarm, is_healthy, quorum_of
-from ..state.steps import COMPACT, DISARM_CORRUPT, DISARM_NOSPACE, REMOVE, Step
+from ..state.steps import COMPACT, DISARM_CORRUPT, DISARM_NOSPACE, Step
+from .alarm_override import do_only_alarms_block_removal
 from .compaction import HELD_BACK, HELD_BACK_CAUSE, HELD_BACK_STEP
 from .concerns import QUOTA_LIMIT_PERCENT
 from .consistency import GUIDE, sides_text, wrong_members
@@ -128,20 +129,22 @@ def _corrupt_members_remedy(cluster: Cluster, wrong: t.Sequence[Member]) -> Advi
     return advise(
         "Remove {} ({}), then run this again with {}. After that, {} can join again with an empty data directory ({}).",
         names,
-        join_advice("; ", (_removal_of_corrupt(cluster, member) for member in wrong)),
+        join_advice("; ", _removals_of_corrupt(cluster, wrong)),
         terms.accept(codes.CORRUPTION_PASSED),
         names,
         Advice("etcd_member with state: present", terms.rebuild(wrong[0].name)),
     )
 
 
-def _removal_of_corrupt(cluster: Cluster, member: Member) -> Advice:
-    """Returns the removal of a member with wrong data, with an override if only the alarms would refuse it."""
-    # A leader with wrong data raises the alarm for the others. They count as unhealthy, but they still vote.
-    remaining = project(cluster, Step(REMOVE, member.member_id))
-    if not quorum_of(remaining).holds and quorum_of(without_alarms(without_nospace(remaining), CORRUPT)).holds:
-        return terms.removal(member, accept=codes.WOULD_LOSE_QUORUM)
-    return terms.removal(member)
+def _removals_of_corrupt(cluster: Cluster, wrong: t.Sequence[Member]) -> t.Iterator[Advice]:
+    """Yields the removal of each member in turn, with an override if only the alarms would refuse it."""
+    removed_ids = []
+    for member in wrong:
+        removed_ids.append(member.member_id)
+        if do_only_alarms_block_removal(cluster, removed_ids):
+            yield terms.removal(member, accept=codes.WOULD_LOSE_QUORUM)
+        else:
+            yield terms.removal(member)
 
 
 def _why_not_comparable(cluster: Cluster, hashes: t.Sequence[Hash]) -> str:

@@ -52,3 +52,10 @@ def test_finding_advises_etcd_alarm_only_if_that_can_run(stopped, is_advised):
     run = run_task("etcd_cluster_info", cluster_of(3, alarms={Alarm(1, "NOSPACE")}, stopped=stopped))
     (step,) = (finding["next_step"] for finding in run["findings"] if finding["code"] == "alarm")
     assert ("etcd_alarm" in step) is is_advised
+
+
+def test_only_the_role_learns_which_removals_the_alarms_block():
+    alarms = {Alarm(2, "CORRUPT")}
+    for_role = call_on(cluster_of(3, alarms=alarms), describe_cluster, context=PLAYBOOK)
+    assert for_role["_blocked_by_alarms"] == [["1"], ["3"]]
+    assert "_blocked_by_alarms" not in run_task("etcd_cluster_info", cluster_of(3, alarms=alarms)).json

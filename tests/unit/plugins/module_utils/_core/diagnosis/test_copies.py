@@ -15,11 +15,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.copies
     uncompared_members,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Copy
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.alarm_override import removals_blocked_by_alarms
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.sides import founding_member_ids
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import LAG_LIMIT
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import new_cluster
 
 from tests.support.next_steps import discards
+from tests.unit.plugins.module_utils._core import clusters
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, IN_USE, ORIGINS, Incident
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 
@@ -113,20 +114,23 @@ def test_an_alarm_is_disarmed_between_the_removal_and_the_join():
 
 
 @pytest.mark.parametrize(
-    ("third", "accepted"),
+    ("third", "broken_links", "accepted"),
     [
-        ({}, ["would_lose_quorum", "corruption_passed"]),
-        ({"healthy": True, "alarms": []}, ["would_lose_quorum", "corruption_passed"]),
-        ({"leader": None}, ["corruption_passed"]),
-        ({"raft_lag": LAG_LIMIT + 1}, ["corruption_passed"]),
-        ({"alarms": []}, ["corruption_passed"]),
+        (clusters.alarmed("n3", "CORRUPT"), (), ["would_lose_quorum", "corruption_passed"]),
+        (clusters.healthy("n3"), (), ["would_lose_quorum", "corruption_passed"]),
+        (clusters.healthy("n3"), ((clusters.id_of("n1"), clusters.id_of("n3")),), ["corruption_passed"]),
+        (clusters.leaderless("n3"), (), ["corruption_passed"]),
+        (clusters.lagging("n3"), (), ["corruption_passed"]),
     ],
 )
-def test_the_removal_of_the_wrong_member_overrides_only_the_alarms_of_the_others(third, accepted):
+def test_the_removal_of_the_wrong_member_overrides_only_the_alarms_of_the_others(third, broken_links, accepted):
+    hosts = (clusters.alarmed("n1", "CORRUPT"), clusters.healthy("n2"), third)
+    observed = clusters.cluster(*hosts, leader="n2", disconnected_pairs=broken_links)
     incident = reporting(Incident(), "alarm")
-    for host in ("h1", "h3"):
-        incident.members[host].update(healthy=False, alarms=["CORRUPT"], leader="2", raft_lag=0)
-    incident.members["h3"].update(third)
+    for host, member in zip(HOSTS, observed.members, strict=True):
+        incident.members[host]["id"] = incident.host(host)["data_dir"]["member_id"] = f"{member.member_id:x}"
+    incident.members["h1"].update(healthy=False, alarms=["CORRUPT"])
+    incident.response = {**incident.cluster(), "_blocked_by_alarms": removals_blocked_by_alarms(observed)}
     cause = incident.findings(copies=copies(RIGHT, WRONG, RIGHT))[0]
     assert re.findall(r"accept=(\w+)", cause["next_step"]) == accepted
 
