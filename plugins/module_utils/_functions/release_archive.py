@@ -106,7 +106,8 @@ class Release:
                 self._download(source, path, checksum)
         except OSError as error:
             raise MirrorError(
-                f"Cannot write to {directory}: {error.strerror}. {file_remedy(error)}. Or set etcd_cluster_download_dir."
+                f"Cannot write to {directory}: {error.strerror}. {file_remedy(error)}. "
+                "Or set etcd_cluster_download_dir."
             ) from error
         return path, True
 

@@ -111,7 +111,7 @@ def needed_release(cluster_version: str | None, recorded: str) -> Needed:
 
 
 def check_binary(path: str, data_version: str | None, needed: Needed, binary_version: str) -> list[str] | Refusal:
-    """Refuses a binary that cannot read the backup at `path`. Otherwise warns if it is known not to be the cluster's."""
+    """Refuses a binary that cannot read the backup at `path`. Otherwise warns if the files record another one."""
     refusal = check_snapshot_version(path, data_version, binary_version)
     if refusal:
         return refusal._replace(next_step=needed.step)

@@ -287,6 +287,7 @@ class SourceData(t.TypedDict):
 
 class StoredMemberData(t.TypedDict):
     id: str
+    name: str
 
 
 class Restored(t.TypedDict):
@@ -316,6 +317,7 @@ class DirectoryData(t.TypedDict):
     revision: int
     last_index: int | None
     members: list[LoggedMember] | None
+    members_at_last_index: list[LoggedMember] | None
     stored_members: list[StoredMemberData]
     stored_removed: list[str]
     auth_enabled: bool | None

@@ -55,8 +55,8 @@ def _recorded_names(run: Run) -> t.Iterator[str]:
     """Yields the names in the member lists of the hosts' data."""
     for host in run.everywhere:
         directory = host.data_dir["directory"]
-        for member in directory.get("members_at_last_index") or directory.get("stored_members") or ():
-            yield member["name"]
+        yield from (member["name"] for member in directory.get("members_at_last_index") or ())
+        yield from (member["name"] for member in directory.get("stored_members") or ())
 
 
 def check_survivor_name(run: Run) -> t.Iterator[Refusal]:
