@@ -57,7 +57,7 @@ def recover(
     """Plans how to regain quorum. `cluster` is None if no member responds. `known` are the states in other files."""
     if cluster is not None and cluster.has_quorum:
         return _plan_with_quorum(cluster, hosts, consent)
-    assessment = assess_survivors(hosts, consent.survivor)
+    assessment = assess_survivors(hosts, consent.survivor, consent.cluster_name)
     if isinstance(assessment, Refusal):
         return assessment
     named = find_host(assessment.candidates, consent.survivor)
@@ -68,7 +68,10 @@ def recover(
     result = _state_of(_resuming_host(assessment, consent), known)
     # The assessment has compared the members' WALs, which serve here only to tell the histories apart.
     known = [state for state in without_earlier_histories(result, known) if state.kind != WAL]
-    later_writes = _check_later_writes(result, [*known, *_unusable_states(assessment, hosts)], consent)
+    # The loss needs the same consents as any recovery, unless the members can be started instead.
+    needs_consent = not quorum_refusal and not (named and (consent.database_only or named.has_data))
+    confirmation = _confirmation(assessment, chosen) if needs_consent else ""
+    later_writes = _check_later_writes(result, [*known, *_unusable_states(assessment, hosts)], consent, confirmation)
     if later_writes and not later_writes.is_accepted(consent.accept):
         return later_writes if _is_reverted(assessment, result, known) else quorum_refusal or later_writes
     if chosen.has_database_only and not (named and consent.database_only):
@@ -138,7 +141,9 @@ def _check_quorum_lost(cluster: Cluster | None, assessment: Assessment) -> Refus
     )
 
 
-def _check_later_writes(result: KnownState, known: t.Sequence[KnownState], consent: Consent) -> Refusal | None:
+def _check_later_writes(
+    result: KnownState, known: t.Sequence[KnownState], consent: Consent, confirmation: Text
+) -> Refusal | None:
     """Refuses a recovery if a backup, an increment or an unusable member has writes that the result lacks."""
     # Unlike a log, a database has a revision, which shows whether a backup with a higher index has any more writes.
     databases = [state for state in known if state.kind == DATABASE and is_at_most(state.raft_index, result.raft_index)]
@@ -149,7 +154,13 @@ def _check_later_writes(result: KnownState, known: t.Sequence[KnownState], conse
     latest = find_latest(result, later, known)
     if latest:
         latest = latest._replace(accept=[*accept, *latest.accept], forget=consent.cluster_name)
-    return later_writes_refusal(later, latest, accept, playbook="restore")
+    return later_writes_refusal(later, latest, accept, "restore", confirmation)
+
+
+def _confirmation(assessment: Assessment, chosen: SurvivingData) -> Text:
+    """Returns the sentence that asks for the settings with which the user confirms a recovery from this host."""
+    lost = ", ".join(voter.label for voter in assessment.loss.unread) or "the other members"
+    return advise("Only if {} will never return, also add {}.", lost, _recovery_settings(chosen))
 
 
 def _unusable_states(assessment: Assessment, hosts: t.Sequence[SurvivingData]) -> list[KnownState]:

@@ -115,7 +115,9 @@ def find_host(hosts: t.Sequence[SurvivingData], name: str) -> SurvivingData | No
     return next((host for host in hosts if host.name == name), None)
 
 
-def assess_survivors(hosts: t.Sequence[SurvivingData], survivor: str = "") -> Assessment | Refusal:
+def assess_survivors(
+    hosts: t.Sequence[SurvivingData], survivor: str = "", cluster_name: str = ""
+) -> Assessment | Refusal:
     """Finds the host with the newest data of a cluster without quorum, and the writes that a recovery may lose.
 
     The cluster is that of `survivor` or, if no survivor is named, the only one that has data on the hosts.
@@ -125,7 +127,7 @@ def assess_survivors(hosts: t.Sequence[SurvivingData], survivor: str = "") -> As
     with_data += [_with_usable_data(host, hosts) for host in hosts if host.has_database_only]
     named = find_host(with_data, survivor)
     if not with_data or (survivor and named is None):
-        return _no_survivor(survivor, with_data, has_log=any(host.directory.last_index for host in hosts))
+        return _no_survivor(survivor, with_data, any(host.directory.last_index for host in hosts), cluster_name)
     clusters = identify_clusters(map(_cluster_evidence, with_data))
     if named is None and clusters.others:
         return clusters.refusal("Choose the host whose data to keep: " + terms.setting("survivor", "NAME"))
@@ -208,14 +210,14 @@ def _possible_loss(best: SurvivingData, intact: t.Sequence[SurvivingData]) -> Lo
     return max(losses, key=lambda loss: loss.is_possible)
 
 
-def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData], has_log: bool) -> Refusal:
+def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData], has_log: bool, cluster_name: str) -> Refusal:
     """Returns the refusal for a recovery when the named survivor, or every host, lacks readable data."""
     data = f"data of a member named {survivor}" if survivor else "member data"
     if with_data:
         names = ", ".join(host.name for host in with_data)
         step = advise("Set {} to one of these members: {}.", terms.option("survivor"), names)
     else:
-        step = advise("Restore a snapshot ({}).", terms.RESTORE)
+        step = advise("Restore a snapshot ({}).", terms.replacing_restore(cluster_name))
         if has_log:
             step += " A WAL is readable: to keep the writes since the snapshot, add -e etcd_cluster_restore_until=end."
     return Refusal(codes.NO_SURVIVOR, f"no reachable host in the group has readable {data}", step)

@@ -240,7 +240,8 @@ def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, overrides: Ove
     start_empty = advise(
         " For a new, empty cluster, use {}{}.", terms.setting("forget", overrides.cluster_name), mismatch
     )
-    restore_backup = advise("If the cluster is permanently lost, restore a backup ({}).", terms.RESTORE)
+    restore = terms.replacing_restore(overrides.cluster_name)
+    restore_backup = advise("If the cluster is permanently lost, restore a backup ({}).", restore)
     return restore_backup + Advice(start_empty, foreign="")
 
 

@@ -108,6 +108,8 @@ class Observation:
     # The findings about clients, and about differences from the inventory.
     others: t.Sequence[Finding] = ()
     context: str = PLAYBOOK
+    # The name with which an advised restore is confirmed, if known.
+    cluster_name: str = ""
     # The hosts have listed the certificates that expire within this time.
     renew_before_days: float = 0
     # A run has failed in the middle of a change, which it continues when it is repeated.

@@ -115,13 +115,13 @@ def _restore_step(roster: Roster) -> Text:
     observation = roster.seen
     newest = host_with_newest_backup(observation.backups)
     if newest and members_with_wal_since(newest, observation.wals):
-        replay = terms.playbook("restore", restore_from=newest.path, restore_until=END)
+        replay = terms.replacing_restore(observation.cluster_name, newest.path, END)
         restore = advise("restore the newest backup with the later writes ({})", replay)
     elif any(map(has_archive, observation.results)):
-        replay = terms.playbook("restore", restore_from="FILE", restore_until=END)
+        replay = terms.replacing_restore(observation.cluster_name, restore_until=END)
         restore = advise("restore a scheduled backup with its increments ({})", replay)
     else:
-        restore = advise("restore a backup ({})", terms.RESTORE)
+        restore = advise("restore a backup ({})", terms.replacing_restore(observation.cluster_name))
     return advise("If no member has usable data, {}.", _on_reachable_hosts(roster, restore))
 
 

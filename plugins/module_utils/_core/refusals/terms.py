@@ -70,6 +70,12 @@ def playbook(name: str, **variables: str) -> Advice:
     return Advice(f"quorum.etcd.{name}", _command(text, name, variables))
 
 
+def replacing_restore(cluster_name: str, restore_from: str = "FILE", restore_until: str = "") -> Advice:
+    """Returns the restore on hosts that were members, with the confirmation that it needs if the name is known."""
+    variables = {"restore_from": restore_from, "restore_until": restore_until, "forget": cluster_name}
+    return playbook("restore", **{name: value for name, value in variables.items() if value})
+
+
 def _command(text: str, action: str, variables: t.Mapping[str, str]) -> Command:
     """Builds a command for the operator, working out which members it acts on and whether it discards data."""
     targets = tuple(variables[name] for name in ("member", "members") if name in variables)

@@ -46,9 +46,10 @@ def _contains_database(cover: KnownState, database: KnownState) -> bool:
     """Compares a committed state with a backup or a member's database. Elections and logins raise its index too."""
     if is_at_most(database.raft_index, cover.raft_index):
         return True
-    if database.raft_index is None and is_below(database.revision, cover.revision):
-        return True
     has_same_keys = database.revision is not None and database.revision == cover.revision
+    if database.raft_index is None:
+        # The record of a plain backup has only its revision and its time.
+        return is_below(database.revision, cover.revision) or (has_same_keys and is_at_most(database.time, cover.time))
     # etcd enables authentication without a new authentication revision.
     enables_authentication = database.has_authentication and cover.has_authentication is False
     return has_same_keys and is_at_most(database.auth_revision, cover.auth_revision) and not enables_authentication

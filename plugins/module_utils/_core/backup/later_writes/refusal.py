@@ -20,19 +20,27 @@ _OPTION_OF = {variable: option for option, variable in terms.VARIABLES.items()}
 
 
 def later_writes_refusal(
-    later: t.Sequence[KnownState], latest: Latest | None, accept: t.Iterable[str], playbook: str = ""
+    later: t.Sequence[KnownState],
+    latest: Latest | None,
+    accept: t.Iterable[str],
+    playbook: str = "",
+    confirmation: Text = "",
 ) -> Refusal:
-    """Returns the refusal for a result that would lack writes. `latest` and `playbook` are as in `latest_step`."""
+    """Returns the refusal for a result that would lack writes. `latest` and `playbook` are as in `latest_step`.
+
+    `confirmation` asks for any other settings that the refused run needs, once the user accepts the loss.
+    """
     lacking = later[0]
+    loss = join_advice(" ", filter(None, [loss_step(accept), confirmation]))
     if lacking.kind == UNLISTED:
         message = f"{lacking.label} cannot be listed, and may have writes that the result would lack"
-        steps = in_order("Make that directory readable, and run this again.", loss_step(accept))
+        steps = in_order("Make that directory readable, and run this again.", loss)
         return Refusal(codes.LATER_WRITES_EXIST, message, steps)
     is_reached = latest is not None and latest.until == END
     return Refusal(
         codes.LATER_WRITES_EXIST,
         f"{lacking.label} ({_details(lacking)}) shows writes that the result would lack",
-        in_order("" if is_reached else _repair_step(lacking), latest_step(latest, playbook), loss_step(accept)),
+        in_order("" if is_reached else _repair_step(lacking), latest_step(latest, playbook), loss),
     )
 
 
@@ -61,9 +69,10 @@ def _repair_step(state: KnownState) -> Text:
         return (
             "To keep them, save another member's data (etcd_data_dir_snapshot), and restore that snapshot to its end."
         )
-    return (
-        "That file is incomplete or cannot be read here, no backup leads to it, or the cluster has abandoned its "
-        "history. Copy the files again, from all hosts. If they are encrypted, restore their directory with its identity."
+    return advise(
+        "That file cannot be read or decrypted, no backup leads to it, or the cluster has abandoned its history. "
+        "Copy the files again, from all hosts. If it is encrypted, restore its directory, with its key in {}.",
+        terms.option("identity"),
     )
 
 

@@ -138,6 +138,7 @@ def build_observation(
     return Observation(
         cluster,
         results=list(inspected.values()),
+        cluster_name=run.options["name"],
         hosts=[member_host for member_host in members.values() if member_host and _may_belong_to(member_host, cluster)],
         blank_hosts={host: inspected[host]["host"] for host in unconfigured if _is_blank(inspected[host])},
         unreachable={host: names.get(host, host) for host in absent if host not in (*failed, *skipped)},

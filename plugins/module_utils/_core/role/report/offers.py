@@ -133,7 +133,7 @@ def objection_to(run: Run, observation: Observation, offer: Offer, planners: Pla
     if observation.refusal and repeats_run(run, offer):
         return observation.refusal
     refusals = _preflight_refusals(run, observation, offer)
-    if not refusals and dict(offer.variables) == {"restore_from": "FILE", "restore_until": END}:
+    if not refusals and {("restore_from", "FILE"), ("restore_until", END)} <= set(offer.variables):
         verdicts = archive_verdicts(run, observation, on_new_hosts=False)
         # One archive that may work is enough.
         if all(verdicts.get(result["host"]["name"]) for result in observation.results if has_archive(result)):

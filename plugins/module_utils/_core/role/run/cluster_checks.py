@@ -297,7 +297,8 @@ def _check_replacement(run: Run) -> t.Iterator[Refusal]:
             codes.DATA_LOST,
             f"no member has data from which {name} could be rebuilt",
             in_order(
-                "Mount the disk if it is not mounted.", advise("Otherwise, restore a snapshot ({}).", terms.RESTORE)
+                "Mount the disk if it is not mounted.",
+                advise("Otherwise, restore a snapshot ({}).", terms.replacing_restore(run.options["name"])),
             ),
         )
     if also_removed:

@@ -52,7 +52,7 @@ LATER = {
     "backup after authentication was enabled": state(
         BACKUP, 101, revision=50, auth_revision=4, has_authentication=True
     ),
-    "record with the same revision": state(BACKUP, None, revision=50),
+    "later record with the same revision": state(BACKUP, None, revision=50, time=1001),
     "name without a valid time": KnownState(BACKUP, "old"),
     "WAL that cannot be read": state(WAL, None),
     "backup with an unknown revision": state(BACKUP, 101),
@@ -83,6 +83,7 @@ NOT_LATER = {
     "increment up to the last entry": state(INCREMENT, 100),
     "WAL up to the last entry": state(WAL, 100, term=3),
     "uncommitted end of a WAL from an earlier term": state(WAL, 110, term=2),
+    "record of the same backup": state(BACKUP, None, revision=50, time=1000),
     "record with an earlier revision": state(BACKUP, None, revision=40),
     "name with only an earlier time": KnownState(BACKUP, "old", time=999),
     "the compressed file of the result": KnownState(BACKUP, "result", time=1000),

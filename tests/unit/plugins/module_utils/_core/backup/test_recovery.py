@@ -243,6 +243,17 @@ def test_a_later_backup_is_restored_instead(survivor):
     assert (found.code, f"quorum.etcd.restore {variables}" in playbook_step(found)) == ("later_writes_exist", True)
 
 
+@pytest.mark.parametrize(("survivor", "is_asked"), [("", True), ("m1", False)])
+def test_the_advice_to_lose_the_writes_has_every_consent_that_the_recovery_needs(survivor, is_asked):
+    found = recover(None, [left("m1"), blank("m2")], Consent(survivor), [saved("backup", 130, 120)])
+    assert ("-e etcd_cluster_recover_from=m1" in playbook_step(found)) is is_asked
+
+
+def test_the_restore_that_replaces_a_recovery_without_data_is_confirmed():
+    found = recover(None, [blank("m1")], Consent(cluster_name="orders"))
+    assert (found.code, "-e etcd_cluster_forget=orders" in playbook_step(found)) == ("no_survivor", True)
+
+
 @pytest.mark.parametrize(
     ("known", "is_refused"),
     [

@@ -63,7 +63,8 @@ def test_a_private_directory_of_another_user_below_a_named_backup_does_not_count
     assert bucket_files.BucketFiles().add_around(path).unreadable == {}
 
 
-def test_a_snapshot_with_another_name_has_the_cluster_in_its_record(tmp_path):
+def test_the_result_of_a_replay_has_the_cluster_in_its_record(tmp_path):
     path = str(shutil.copy(SNAPSHOT, tmp_path / "replayed.db"))
-    write_record(read_snapshot(path)._replace(cluster_id="c7", taken_at="2026-12-18T02:00:00Z"))
+    snapshot = read_snapshot(path)._replace(cluster_id="c7", taken_at="2026-12-18T02:00:00Z")
+    write_record(snapshot, replay={"sha256": "backup", "until": "end"})
     assert [state.cluster_id for state in known_states.states_on_controller(str(tmp_path))] == ["c7"]
