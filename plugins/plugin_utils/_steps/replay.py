@@ -13,6 +13,7 @@ from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import deletions, earlier_restores, later_states, replay, restoration, revision
 from ...module_utils._core.role.data.new_origin import replayed_time_text, replayed_times
+from ...module_utils._core.role.run.consents import with_forget
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.hosts import STAGED
 from ...module_utils._formats.raft.bootstrap_files import BUMP
@@ -52,6 +53,13 @@ def apply(step: Step) -> Result:
 
     Without that target, returns the backup, in check mode with notes for the plan on what a replay could keep.
     """
+    try:
+        return _apply(step)
+    except End as end:
+        raise End(with_forget(end.result, step.run)) from None
+
+
+def _apply(step: Step) -> Result:
     run = step.run
     backup = dict(run.snapshot)
     if not run.options["restore_until"]:

@@ -18,6 +18,7 @@ from ...module_utils._core.records.snapshots import FoundFile, HostFile, Listing
 from ...module_utils._core.refusals.refusal import IDENTITY_UNUSABLE, Refusal
 from ...module_utils._core.role.data import key_history, replay, restore_source
 from ...module_utils._core.role.data.key_commands import with_identity_text
+from ...module_utils._core.role.run.consents import with_forget
 from ...module_utils._core.role.run.group import query_host
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import member_backups
@@ -190,7 +191,8 @@ def _search_directory(step: Step, location: Location) -> Selected:
         except Refused as refused:
             listing = step.show(restore_source.directory_text(run, bucket.clusters, location))
             refusal = restore_source.with_other_backups(run, refused.refusal)
-            raise End({"failed": True, **refusal_result(refusal), **listing}) from None
+            result = {"failed": True, **refusal_result(refusal), **listing}
+            raise End(with_forget(result, run) if until else result) from None
         finally:
             step.warn(*bucket.warnings)
 

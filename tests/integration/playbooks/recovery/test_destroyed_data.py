@@ -35,13 +35,12 @@ def test_no_start_and_no_replay_is_advised(tmp_path):
         assert not any("quorum.etcd.deploy" in step for step in steps.values())
 
         site.on_all(f"{ZERO_DATABASE}; {DAMAGE_WAL}", ["n1", "n2"])
-        assert arguments_in(steps_by_member(site)["n1"], "restore") == ["-e", "etcd_cluster_restore_from=FILE"]
+        advised = arguments_in(steps_by_member(site)["n1"], "restore")
+        assert advised == ["-e", "etcd_cluster_restore_from=FILE", "-e", "etcd_cluster_forget=etcd"]
         assert site.failure("restore", **source, restore_until="end")["refusal"]["code"] == "wal_incomplete"
 
         loss = step_of(site.failure("restore", **source))
         assert "restore_until" not in loss
-        accept = arguments_in(loss.replace(" add ", " use "))
-        replacement = step_of(site.failure("restore", *accept, **source))
-        assert "Start" not in replacement
-        site.play("restore", *accept, *arguments_in(replacement), **source)
+        assert "Start" not in step_of(site.failure("restore", **source, accept="later_writes_exist"))
+        site.play("restore", *arguments_in(loss.replace(" add ", " use ")), **source)
         site.wait_healthy()

@@ -94,7 +94,7 @@ def latest_step(latest: Latest | None, playbook: str = "") -> Text:
     )
 
 
-def notes(latest: Latest) -> t.Iterator[str]:
+def notes(latest: Latest) -> t.Iterator[Text]:
     """Yields the sentences that the user must read before restoring the latest state."""
     if latest.is_other_history:
         yield (
@@ -102,4 +102,4 @@ def notes(latest: Latest) -> t.Iterator[str]:
             "kept."
         )
     if latest.needs_identity:
-        yield "Its files are encrypted, so a restore needs etcd_cluster_backup_identity."
+        yield advise("Its files are encrypted, so a restore needs {}.", terms.option("identity"))

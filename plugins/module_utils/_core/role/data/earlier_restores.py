@@ -20,7 +20,8 @@ from ...refusals import terms
 from ...refusals.advice import advise, join_advice
 from ...refusals.refusal import Refusal
 from ...service.jobs import STATE_DIR
-from ...state.hosts import ABSENT, DATA, EMPTY, STAGED
+from ...state.hosts import DATA, STAGED
+from ..run.consents import needed_forget
 from ..run.state import Run
 
 NONE: EarlierRestores = {"records": [], "saved": [], "initial_revision": None}
@@ -93,8 +94,7 @@ def with_confirmations(run: Run, latest: Latest) -> Latest:
     )
     if run.operation.copies_keys:
         return latest
-    members = [host for host in run.hosts if host["data_dir"]["state"] not in (ABSENT, EMPTY) or host["past"]["files"]]
-    latest = latest._replace(forget=options["name"] if members else options["forget"])
+    latest = latest._replace(forget=needed_forget(run))
     other_clusters = _started_clusters(run) - {latest.state.cluster_id, None}
     if other_clusters and not latest.again and any(host.observed["set_aside"] for host in run.everywhere):
         # A restore has replaced that state's cluster, and only a label lets another one use its WALs.
@@ -110,7 +110,8 @@ def check_unchanged(run: Run, cluster_id: str, databases: t.Sequence[KnownState]
         changes = (newest.revision - start for start in initial_revisions)
         if any(0 <= count <= newest.origin.revoking_revisions for count in changes):
             return
-    settings = [terms.setting("restore_again", again_label(cluster_id)), terms.setting("forget", run.options["name"])]
+    variables = {"restore_again": again_label(cluster_id), "forget": run.options["name"]}
+    settings = [terms.setting(name, value) for name, value in variables.items()]
     yield Refusal(
         codes.ALREADY_RESTORED,
         f"this command has already restored the cluster {cluster_id}, which has changed since",

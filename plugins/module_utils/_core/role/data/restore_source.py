@@ -20,9 +20,10 @@ from ...output.lines import table, wrap
 from ...records.snapshots import FoundFile, ListedBackup, Listing
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import Text, advise, in_order
+from ...refusals.advice import PLAYBOOK, Text, advise, in_order, wording
 from ...refusals.refusal import Refusal
 from ...state.peer_urls import addresses
+from ..run.consents import needed_forget
 from ..run.reachability import connected_hosts
 from ..run.state import Run
 
@@ -171,8 +172,8 @@ def directory_text(run: Run, clusters: t.Sequence[ClusterHistories], location: L
     """Returns the listing of a directory's clusters, each with the command that restores its latest state."""
     options = run.options
     given = {"restore_again": options["restore_again"], "accept": ",".join(options["accept"])}
-    if not run.operation.copies_keys:
-        given["forget"] = options["forget"]
+    # A run without a target only asks for this listing.
+    given["forget"] = needed_forget(run) if options["restore_until"] or run.operation.copies_keys else options["forget"]
     return listing_text(
         clusters, location, lambda source: _command(run, {**given, "restore_from": source, "restore_until": END})
     )
@@ -180,7 +181,7 @@ def directory_text(run: Run, clusters: t.Sequence[ClusterHistories], location: L
 
 def latest_state_text(run: Run, latest: Latest) -> str:
     """Returns the command that repeats this run for the latest state, with what the user must know about it."""
-    sentences = list(notes(latest))
+    sentences = [wording(note, PLAYBOOK) for note in notes(latest)]
     if latest.forget and not run.options["forget"]:
         sentences.append("It replaces the members' data, which stays on the hosts under another name.")
     lines = ["To restore the latest state that can be reached:", f"    {_command(run, latest.variables)}"]

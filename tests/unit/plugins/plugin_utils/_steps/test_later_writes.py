@@ -202,3 +202,9 @@ def test_the_printed_command_may_use_the_wals_that_a_restore_has_set_aside():
     run.host("h1")["data_dir"]["cluster_id"] = "c2"
     run.observed("h1")["set_aside"] = ["/data/member-before-restore-1"]
     assert printed_variables(run)["restore_again"] == "after-c2"
+
+
+@pytest.mark.parametrize(("forget", "count"), [("", 2), ("etcd", 1)])
+def test_each_advised_repetition_has_the_confirmation_that_the_run_lacked(forget, count):
+    step = apply(with_later_backup(with_member(on_empty_hosts(forget=forget), "h1", 20, 20)))
+    assert step_of(step.result).count("-e etcd_cluster_forget=etcd") == count

@@ -97,8 +97,9 @@ def test_each_cluster_gets_its_own_command(bucket):
     line = {"arguments": [], "omitted": ["etcd_cluster_root_password"]}
     _run, step = verify(bucket.root, restore_until="end", whole_command_line=line)
 
-    sources = [command[2].partition("=")[2] for command in commands_in(step.result["text"])]
+    sources = [command[-3].partition("=")[2] for command in commands_in(step.result["text"])]
     assert (step.outcome, sources) == ("ambiguous_source", [f"{bucket.root}@2", f"{bucket.root}@7"])
+    assert all("etcd_cluster_forget=etcd" in command for command in commands_in(step.result["text"]))
     assert "etcd_cluster_root_password" in step.result["text"]
     assert verify(sources[1], restore_until="end")[1].result["raft_index"] == 3
 
@@ -220,3 +221,13 @@ def test_check_mode_on_new_hosts_takes_the_root_password_from_the_increments(buc
     step = play("replay.apply", with_password(on_new_hosts(run)).context())
 
     assert (step.result["root_login"], set(seen)) == (None, {3})
+
+
+@pytest.mark.parametrize("is_deployed", [False, True])
+def test_a_refused_directory_asks_for_the_confirmation_only_on_members(bucket, is_deployed):
+    run = Run("restore", restore_from=f"{bucket.root}@abc", restore_until="end")
+    for host in HOSTS:
+        del run.of[host]["observed"]
+        run.of[host]["options"]["is_deployed"] = is_deployed
+    step = play("restore_source.verify", run.context())
+    assert (step.outcome, "etcd_cluster_forget=etcd" in step_of(step.result)) == ("ambiguous_source", is_deployed)
