@@ -22,8 +22,8 @@ from pathlib import Path
 from unittest import mock
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import Base, Header
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.later_puts import Present, missing_keys
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Selection
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.sources import lost_values
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import bundle
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.increment_file import IncrementWriter
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import checkpoints
@@ -149,8 +149,9 @@ def _select_keys(directory, _count):
     """Selects all keys of a backup, and compares them with a later backup and with the cluster."""
     snapshot = str(directory / "snapshot")
     selected = selection.select_keys(snapshot, ["/app/*"], str(directory / "selected"))
-    backup, later, cluster = (sources.read_history(snapshot, Selection(["/app/*"]), "") for _number in range(3))
-    return {"unmatched": selected.unmatched, "lost": len(lost_values([later], backup, cluster, ()))}
+    backup, later, cluster = (sources.read_history(snapshot, Selection(["/app/*"])) for _number in range(3))
+    missing = dict(missing_keys(backup, [later], Present(cluster, bool)))
+    return {"unmatched": selected.unmatched, "lost": len(missing)}
 
 
 _CASES = {

@@ -31,7 +31,7 @@ from .._operations.keys.recheck import (
     has_any_stayed,
     settling_seconds,
 )
-from .._operations.keys.restore import Writer, plan_writes
+from .._operations.keys.restore import LeasedKeys, Writer, plan_writes
 from .._operations.keys.selection import select_keys
 from .._operations.keys.spool import read_records, read_writes
 from .connection import connection_of
@@ -61,6 +61,8 @@ class Planned(Outcome):
     outcomes: Outcomes
     owned: list[OwnedData]
     conflicts: list[ConflictData]
+    # The keys with a lease that the plan creates, in hexadecimal.
+    leased: list[str]
     # As in KeyPlan.
     managers: Managers
 
@@ -104,6 +106,7 @@ def plan(
     patterns: t.Sequence[str] = (),
     revision: int | None = None,
     managers: Managers | None = None,
+    released: t.Sequence[str] = (),
     quota: int = 0,
     accept: t.Sequence[str] = (),
     wait_timeout: float = 120.0,
@@ -112,7 +115,7 @@ def plan(
 
     `source` has the fields of SourceBackup. The keys are selected from the database at `path`, as of `revision` or else
     its last one. Without `path`, `staging` must already hold them, and the caller passes their `managers`. `quota` is
-    for a member that does not report its own.
+    for a member that does not report its own. The `released` keys, from `leased` of an earlier plan, are left out.
     """
     unmatched: list[str] = []
     managers = managers or {}
@@ -122,15 +125,17 @@ def plan(
             unmatched, managers = select_keys(path, patterns, staging, revision)
         if sha256:
             require_unchanged(path, sha256, path)
-        warnings = list(_run_check(accept, lambda: rules.check_patterns(unmatched)))
+        warnings = list(_run_check(accept, lambda: rules.check_patterns(unmatched, accept)))
         keyspace = Keyspace(pool, wait_timeout)
         cluster = with_metrics(pool, keyspace.cluster)
-        warnings += _run_check(accept, lambda: rules.check_source(rules.SourceBackup(**source), cluster))
+        warnings += _run_check(accept, lambda: rules.check_source(rules.SourceBackup(**source), cluster, accept))
         warnings += _run_check(accept, lambda: rules.check_alarms(cluster))
         review = PlanReview(keyspace.read, managers)
         conflicts = ConflictSearch(keyspace, layout_of(managers))
-        outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", KEYS_DIFFER in accept, (conflicts, review))
-        warnings += _run_check(accept, review.check_containers)
+        leased = LeasedKeys(released)
+        reviews = (leased, conflicts, review)
+        outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", KEYS_DIFFER in accept, reviews)
+        warnings += _run_check(accept, lambda: review.check_containers(accept))
         warnings += review.warnings()
         warnings += _run_check(accept, lambda: rules.check_quota(cluster, size, quota, keyspace.safe_revision))
         os.replace(f"{staging}.plan", staging)
@@ -139,6 +144,7 @@ def plan(
                 "outcomes": outcomes,
                 "owned": list(review.owned()),
                 "conflicts": conflicts.search(read_writes(file)),
+                "leased": leased.creates,
                 "managers": managers,
                 "warnings": [*warnings, *conflicts.warnings()],
             }

@@ -8,12 +8,17 @@ The backup is at `path` on the host. Without `path`, the file `staging` holds it
 
 from __future__ import annotations
 
+import os
 import typing as t
 
+from .._core.backup.point_in_time import wal_incomplete
 from .._formats.bbolt.key_history import HistorySample
+from .._operations.backup.staging import give_to_owner, remove_abandoned
+from .._operations.cluster.exceptions import Refused
 from .._operations.data.raft_files import Unreadable
 from .._operations.keys.outline import Outline, load_outline, outline_of
-from .._operations.keys.search import search_log
+from .._operations.keys.search import save_logged_writes, search_log
+from .._operations.keys.spool import create_private_file
 from .._operations.restore.history_check import log_difference, sample_database, sample_difference
 from .._operations.restore.replay_source import Source, archive_difference
 from .log_source import open_source
@@ -21,7 +26,9 @@ from .results import Outcome
 
 if t.TYPE_CHECKING:
     from .._core.records.keys import SearchData
+    from .._operations.restore.member_logs import Paths
     from .member_logs import LogSource
+    from .transfers import StagedFile
 
 
 class Searched(Outcome):
@@ -65,6 +72,24 @@ def search(
             except Unreadable as error:
                 result["gap"] = str(error)
     return result
+
+
+def save_writes(
+    log: LogSource, patterns: t.Sequence[str], start: int | None, committed: int, staging: str
+) -> StagedFile:
+    """Saves a WAL's writes to `patterns` without their values in the file `staging`, for the controller to fetch.
+
+    They are those after the entry `start` up to `committed`. Without `start`, they are all that the WAL has.
+    """
+    with open_source(log) as source:
+        remove_abandoned(staging)
+        with create_private_file(staging) as file:
+            try:
+                save_logged_writes(t.cast("Paths", source.paths), patterns, start, committed, file)
+            except Unreadable as error:
+                raise Refused(wal_incomplete(start or 0, committed, str(error))) from error
+        give_to_owner(staging, os.path.dirname(staging))
+        return {"staged_size": os.path.getsize(staging)}
 
 
 def _compare(source: Source, outline: Outline, backup: str) -> Searched:

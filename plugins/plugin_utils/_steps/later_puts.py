@@ -1,96 +1,146 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Refuses a key restore without a target if the selected keys were put after the backup, and are missing now.
-
-Only temporary files are written.
-"""
+"""Reads what has happened to the selected keys since the backup of a key restore. Only temporary files are written."""
 
 from __future__ import annotations
 
 import copy
+import functools
 import math
 import os
 
 from ...module_utils._core.archive.states import states_of
-from ...module_utils._core.backup.later_writes.rule import later_states
-from ...module_utils._core.backup.later_writes.state import BACKUP, DATABASE, INCREMENT, UNLISTED, KnownState
+from ...module_utils._core.backup.later_writes import BACKUP, DATABASE, INCREMENT, UNLISTED, KnownState, later_states
 from ...module_utils._core.backup.point_in_time import Choice
+from ...module_utils._core.keys.later_puts import Present, best_state, missing_keys, released_keys
 from ...module_utils._core.keys.patterns import Selection
-from ...module_utils._core.keys.sources import Source, lost_values
-from ...module_utils._core.records.keys import SearchData
+from ...module_utils._core.keys.restore import check_patterns
+from ...module_utils._core.keys.sources import Extent, Source
 from ...module_utils._core.records.snapshots import Bundle
-from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role.data import key_restore, later_sources, replay
-from ...module_utils._core.role.data.key_commands import later_puts_text
-from ...module_utils._core.role.data.later_sources import Span
+from ...module_utils._core.refusals.refusal import LATER_WRITES_EXIST, Refusal
+from ...module_utils._core.role.data import later_sources, replay
+from ...module_utils._core.role.data.key_commands import accepted_codes
+from ...module_utils._core.role.data.later_sources import SourceFile, Span
 from ...module_utils._core.role.data.later_states import backup_state, stored_states
+from ...module_utils._formats.spill import SpilledPartitions
 from ...module_utils._functions.transfers import refusing_os_errors
 from ...module_utils._operations.archive.known_states import survey_around
 from ...module_utils._operations.cluster.exceptions import Refused
-from ...module_utils._operations.keys.sources import read_history, read_increments, read_leases
+from ...module_utils._operations.keys.sources import add_increments, add_saved_writes, read_history, read_leases
+from ...module_utils._operations.restore.history_check import snapshots_differ
 from .._step import End, Step
 from . import increments, restore_source, snapshot_files, wal
 from .later_writes import require_accepted
 
 
-def check(step: Step, bundle: Bundle | None, found: SearchData | wal.Unusable, has_other_history: bool) -> None:
-    """Checks what a search has `found` after the backup, and the other sources unless it has reached the present."""
-    run = step.run
-    is_complete = False
-    if not isinstance(found, wal.Unusable):
-        _check_logged(step, found)
-        is_complete = later_sources.has_own_wal(run) and not has_other_history
-    if is_complete or not later_sources.needs_search(run):
-        return
-    with refusing_os_errors(run.options["restore_from"]):
-        _OtherSources(step).check(bundle)
+class LaterWrites:
+    """The writes since the run's backup, whose increments are in `bundle`. Each source is read when first needed.
 
+    If no WAL continues that backup, they come from later backups, their increments and any WAL that continues one of
+    them, or else from the cluster's history.
+    """
 
-def _check_logged(step: Step, found: SearchData) -> None:
-    """Refuses to leave out the puts that preceded the deletion of selected keys, unless the user has accepted that."""
-    if not found["lost_puts"]:
-        return
-    for refusal in key_restore.check_later_puts(step.run, found["lost_puts"]):
-        if not refusal.is_accepted(step.run.options["accept"]):
-            step.show(later_puts_text(step.run, found["lost_puts"]))
-        require_accepted(step, refusal)
-
-
-class _OtherSources:
-    """A search of the later backups, their increments, the WAL after one of them, and the cluster's history."""
-
-    def __init__(self, step: Step) -> None:
+    def __init__(self, step: Step, bundle: Bundle | None, choice: Choice | Refusal) -> None:
         self._step = step
+        self._bundle = bundle
+        self._choice = choice
         self._backup = backup_state(step.run)
-        self._selection = Selection(step.run.options["restore_keys"])
-        self._sources: list[Source] = []
+        self._selection = Selection(step.run.options.get("restore_keys", ()))
+        # Each source with the backup that leads to it, in the order of time. The first is the history in the backup.
+        self._sources: dict[Source, SourceFile | None] = {}
         self._spans: list[Span] = []
         self._unread: list[tuple[KnownState, str]] = []
-        self._logged: tuple[Step, SearchData] | None = None
+        self._present: Present | None = None
 
-    def check(self, bundle: Bundle | None) -> None:
-        """Refuses if they have later puts, or if a file cannot be read. `bundle` is the backup's. Raises OSError."""
+    @functools.cached_property
+    def searched(self) -> wal.Searched | wal.Unusable:
+        return wal.search(self._step, self._choice)
+
+    @functools.cached_property
+    def has_other_history(self) -> bool:
+        """Whether the members' data has diverged from the backup."""
+        # A replay compares the histories itself.
+        is_searched = self._step.run.check_mode or not self._step.run.options["restore_until"]
+        return _has_other_history(self._step, self._bundle, self.searched if is_searched else None)
+
+    @property
+    def file(self) -> SourceFile:
+        return later_sources.describe_backup(self._step.run, self.has_other_history)
+
+    def require_no_lost_puts(self) -> None:
+        """Refuses if keys were put after the backup and are missing now, or if a file that may show that is unread."""
         step = self._step
-        run = step.run
-        with snapshot_files.on_controller(step) as file:
-            saved = read_history(file, self._selection, run.options["restore_from"])
-        self._add_increments(step, bundle, saved)
-        later = later_states(self._backup, _all_states(step), name=run.options["name"])
-        for state in reversed(later):
-            self._add_file(state)
-        if self._logged:
-            _check_logged(*self._logged)
-        live = snapshot_files.take_snapshot(step, snapshot_files.new_file()).path
-        if not self._logged and any(state.kind == DATABASE for state in later):
-            self._sources.append(read_history(live, self._selection, "", self._backup.revision or 0))
-        lost = lost_values(self._sources, saved, read_history(live, self._selection, ""), read_leases(live))
-        if lost:
-            step.show(later_sources.command_text(run, self._sources, lost))
-        unread = later_sources.unread_refusal(run, self._unread, self._spans)
-        step.require(filter(None, [later_sources.lost_refusal(run, lost) if lost else None, unread]))
+        if not self._may_lose_puts():
+            return
+        with refusing_os_errors(step.run.options["restore_from"]):
+            present = self._read_sources()
+            backup, *later = self._sources
+            lost = [key for key, missing in missing_keys(backup, later, present) if missing.is_lost]
+            accept = accepted_codes((), step.run.options["accept"], self.file.is_foreign)
+            refusals = [later_sources.lost_refusal(lost, accept)] if lost else []
+            if LATER_WRITES_EXIST in step.run.options["accept"]:
+                require_accepted(step, next(iter(refusals), None))
+                return
+            if lost:
+                self._show_commands(present)
+        step.require(filter(None, [*refusals, later_sources.unread_refusal(self._unread, self._spans, accept)]))
 
-    def _add_file(self, state: KnownState) -> None:
+    def released(self, leased: list[str]) -> list[str]:
+        """Returns those of the leased keys that their clients have deleted since. All keys are in hexadecimal."""
+        run = self._step.run
+        with refusing_os_errors(run.options["restore_from"]):
+            self._read_sources()
+            sources = list(self._sources)
+            # A history lacks the release of a key that was already deleted, and a WAL may begin after the backup.
+            newest = later_sources.newest_log(run)
+            is_continued = _is_continued(self._step, self.searched, self.has_other_history)
+            if newest and (run.options["restore_revision"] or not is_continued):
+                sources.append(Source(self._selection, Extent("", "", 0, 0), SpilledPartitions()))
+                add_saved_writes(sources[-1], wal.fetch_writes(self._step, newest, start=None))
+            return [key.hex() for key in released_keys(sources, set(map(bytes.fromhex, leased)))]
+
+    def _may_lose_puts(self) -> bool:
+        """Returns whether the sources must be read, which copies the backup to the controller."""
+        run = self._step.run
+        if run.options["restore_until"] or run.options["restore_revision"]:
+            return False
+        if isinstance(self.searched, wal.Searched) and _is_continued(self._step, self.searched, self.has_other_history):
+            return self.searched.found["has_deletion_after_put"]
+        return LATER_WRITES_EXIST not in run.options["accept"] and later_sources.has_later_files(run)
+
+    def _show_commands(self, present: Present) -> None:
+        """Shows the commands that keep the later puts. They accept an unmatched pattern, so a typo is refused first."""
+        run = self._step.run
+        backup, *later = self._sources
+        missing = dict(missing_keys(backup, later, present))
+        keys = (key for source in self._sources for puts in source.partitions() for key in puts)
+        require_accepted(self._step, check_patterns(self._selection.unmatched(keys), run.options["accept"]))
+        state = best_state(later, missing)
+        self._step.show(later_sources.commands_text(run, self.file, state, self._sources[state.source], missing))
+
+    def _read_sources(self) -> Present:
+        """Reads the sources up to the present, once. Raises OSError."""
+        step = self._step
+        if self._present:
+            return self._present
+        later: list[KnownState] = []
+        with snapshot_files.on_controller(step) as file:
+            history = read_history(file, self._selection, step.run.options["restore_from"])
+            self._add_backup(step, history, self._bundle, self.searched, self.has_other_history)
+            if not self._present:
+                later = later_states(self._backup, _all_states(step), name=step.run.options["name"])
+            for state in reversed(later):
+                self._add_file(state, file)
+        if not self._present:
+            live = snapshot_files.take_snapshot(step, snapshot_files.new_file()).path
+            history = read_history(live, self._selection, since=self._backup.revision)
+            self._present = Present(history, read_leases(live).__contains__)
+            if any(state.kind == DATABASE for state in later) and not self.has_other_history:
+                self._sources[history] = None
+        return self._present
+
+    def _add_file(self, state: KnownState, backup_file: str) -> None:
         """Reads a later backup unless its writes are known, or notes why a file is not read."""
         if state.kind == INCREMENT:
             self._unread.append((state, "it is damaged or encrypted, or no backup leads to it"))
@@ -98,48 +148,74 @@ class _OtherSources:
             self._unread.append((state, "the directory cannot be listed"))
         elif state.kind == BACKUP and not any(span.covers(state) for span in self._spans):
             try:
-                self._add_backup(state.path)
+                self._read_later_backup(state.path, backup_file)
             except Refused as refused:
                 self._unread.append((state, refused.refusal.message))
             except End as end:
                 self._unread.append((state, end.result.get("refusal", {}).get("message") or end.result["msg"]))
 
-    def _add_backup(self, path: str) -> None:
+    def _read_later_backup(self, path: str, backup_file: str) -> None:
         """Reads a backup, its increments and any WAL that continues them, as a restore from `path` would."""
         step = copy.copy(self._step)
-        step.run = step.run.updated(options={**step.run.host_options, "restore_from": path})
+        source = {"restore_from": path, "restore_until": "", "restore_revision": ""}
+        step.run = step.run.updated(options={**step.run.host_options, **source})
         verified = restore_source.verify(step)
         step.run = step.run.updated(snapshot=verified)
-        backup = backup_state(step.run)
         bundle = increments.collect_bundle(step)
-        choice = replay.choose_source(step.run, bundle)
+        state = backup_state(step.run)
         with snapshot_files.on_controller(step) as file:
-            self._sources.append(read_history(file, self._selection, path, self._backup.revision or 0))
-            self._add_increments(step, bundle, self._sources[-1])
-            # An older backup is read only for its increments. A search would count the puts that this run restores.
-            is_later = backup.rank[1] > self._backup.rank[1]
-            if is_later and not isinstance(choice, Refusal) and choice.candidates[0].uses_wal:
+            if state.is_same_cluster(self._backup) and snapshots_differ(backup_file, file):
+                # The cluster was created again with the same ID, so these are no later writes.
+                self._spans.append(Span(state, bundle["archive"]["last_index"] if bundle else state.raft_index))
+            else:
+                history = read_history(file, self._selection, path, self._backup.revision)
                 step.run = step.run.updated(snapshot={**verified, "file": file, "on_host": None})
-                self._add_wal(step, choice)
+                searched = wal.search(step, replay.choose_source(step.run, bundle))
+                self._add_backup(step, history, bundle, searched, _has_other_history(step, bundle, searched))
             if verified["on_host"] or verified["is_encrypted"]:
                 # This is a temporary copy, and the controller may not have room for those of all backups.
                 os.remove(file)
 
-    def _add_increments(self, step: Step, bundle: Bundle | None, source: Source) -> None:
-        """Reads the increments that continue `source`, from which `step` restores, and notes how far they reach."""
+    def _add_backup(
+        self,
+        step: Step,
+        history: Source,
+        bundle: Bundle | None,
+        searched: wal.Searched | wal.Unusable,
+        has_other_history: bool,
+    ) -> None:
+        """Adds the history in the backup from which `step` restores, and the entries that follow it."""
         backup = backup_state(step.run)
-        last_index = bundle["archive"]["last_index"] if bundle else backup.rank[0]
+        # An older backup is read for its increments.
+        first = max(backup.raft_index, self._backup.raft_index)
+        extent = Extent(history.extent.path, "restore_until", first, self._backup.raft_index)
+        entries = Source(self._selection, extent, SpilledPartitions(), history)
+        last_index = backup.raft_index
         if bundle and bundle["archive"]["count"]:
+            last_index = bundle["archive"]["last_index"]
             file = bundle["file"] or snapshot_files.fetch_file(step, bundle["copies"][0])
-            start = max(backup.rank[0], self._backup.rank[0])
-            self._sources.append(read_increments(file, source, start, last_index))
-        self._spans.append(Span(backup, last_index))
+            add_increments(entries, file, backup.raft_index, last_index)
+        if isinstance(searched, wal.Searched):
+            entries.groups = searched.found["deletions"]
+            if searched.used.uses_wal:
+                add_saved_writes(entries, wal.fetch_writes(step, searched.used, last_index))
+        self._sources[history] = self._sources[entries] = later_sources.describe_backup(step.run, has_other_history)
+        is_continued = _is_continued(step, searched, has_other_history)
+        self._spans.append(Span(backup, math.inf if is_continued else last_index))
+        if is_continued:
+            self._present = Present(entries, lambda lease: lease not in entries.revoked_leases)
 
-    def _add_wal(self, step: Step, choice: Choice) -> None:
-        searched = wal.search(step, choice)
-        if not isinstance(searched, wal.Unusable):
-            self._logged = step, searched[1]
-            self._spans.append(Span(backup_state(step.run), math.inf))
+
+def _has_other_history(step: Step, bundle: Bundle | None, searched: wal.Searched | wal.Unusable | None) -> bool:
+    """Returns whether the members' data has diverged from the backup from which `step` restores."""
+    if isinstance(searched, wal.Unusable) and searched.has_other_history:
+        return True
+    return bool(bundle) and wal.has_other_history(step)
+
+
+def _is_continued(step: Step, searched: wal.Searched | wal.Unusable, has_other_history: bool) -> bool:
+    """Returns whether a search has had all writes from the backup to the present."""
+    return isinstance(searched, wal.Searched) and later_sources.has_own_wal(step.run) and not has_other_history
 
 
 def _all_states(step: Step) -> list[KnownState]:
@@ -153,7 +229,7 @@ def _all_states(step: Step) -> list[KnownState]:
     if host:
         listings.append((host, restore_source.list_backups(step, host, directory=os.path.dirname(path))))
     else:
-        states += [state for history in survey_around(path).histories for state, _backup in states_of(history)]
+        states += [state for history in survey_around(path).histories for state in states_of(history)]
     for place, listing in listings:
         states += [later_sources.listed_state(place, backup) for backup in listing["backups"]]
     return states

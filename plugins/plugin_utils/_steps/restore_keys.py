@@ -7,12 +7,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.keys.kubernetes import collector
 from ...module_utils._core.keys.kubernetes.conflicts import conflict_refusal
-from ...module_utils._core.keys.restore import check_patterns, has_writes
+from ...module_utils._core.keys.restore import SourceBackup, check_patterns, has_writes
 from ...module_utils._core.output.lines import wrap
-from ...module_utils._core.records.keys import ConflictData, Outcomes, OwnedData, SearchData
+from ...module_utils._core.records.keys import ConflictData, Outcomes, OwnedData
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import deletions, key_restore, quota, replay
@@ -25,8 +24,9 @@ from .._call import Call
 from .._compat import Data
 from .._scope import KEYS_HOST, QUERY_HOST, reads, writes
 from .._step import End, Result, Step
-from . import increments, key_history, later_puts, protections, snapshot_files, wal
+from . import increments, key_history, protections, snapshot_files, wal
 from .cluster import waiting
+from .later_puts import LaterWrites
 from .later_writes import require_accepted
 
 
@@ -40,20 +40,22 @@ def list_deletions(step: Step) -> Result:
         # A directory needs a target, which selects its backup.
         if run.options.get(name) and not reason:
             step.warn(f"etcd_cluster_{name} restores nothing without etcd_cluster_restore_keys.")
-    later_writes = _search_later_writes(step, replay.choose_source(run, increments.collect_bundle(step)))
+    bundle = increments.collect_bundle(step)
+    later = LaterWrites(step, bundle, replay.choose_source(run, bundle))
+    searched = later.searched
     history = key_history.search(step)
     result: Data = {"history": history}
-    if isinstance(later_writes, wal.Unusable):
-        if later_writes.has_other_history or not history["deletions"]:
+    if isinstance(searched, wal.Unusable):
+        if searched.has_other_history or not history["deletions"]:
             step.show(key_restore.WITHOUT_LIST)
-            raise End(later_writes.result)
-        step.warn(f"The deletions since the backup cannot be listed: {later_writes.cause}.")
+            raise End(searched.result)
+        step.warn(f"The deletions since the backup cannot be listed: {searched.cause}.")
     else:
         if reason:
             step.show("\n".join(wrap(reason)))
-        step.show(deletions.deletions_text(run, later_writes))
-        result.update(deletions=later_writes["deletions"], hidden=later_writes["hidden"])
-    step.show(history_text(run, source_file(run), history))
+        step.show(deletions.deletions_text(run, searched.found, later.file.is_foreign))
+        result.update(deletions=searched.found["deletions"], hidden=searched.found["hidden"])
+    step.show(history_text(run, source_file(run), history, later.file.is_foreign))
     return result
 
 
@@ -71,13 +73,12 @@ def plan(step: Step) -> Result:
     source = run.snapshot_contents["on_host"]
     last_index = None
     verification = ""
-    later_writes = None
+    later = LaterWrites(step, bundle, choice)
     # A replay compares the histories itself.
     if run.check_mode or not run.options["restore_until"]:
-        later_writes = _search_later_writes(step, choice)
-        _show_later_writes(step, later_writes)
+        _show_later_writes(step, later)
     if deletions.lists_deletions(run):
-        step.show(history_text(run, source_file(run), key_history.search(step)))
+        step.show(history_text(run, source_file(run), key_history.search(step), later.file.is_foreign))
     if run.options["restore_until"]:
         if isinstance(choice, Refusal):
             step.refuse(choice)
@@ -85,15 +86,11 @@ def plan(step: Step) -> Result:
         _used_wal, source, replayed = wal.replay(step, choice)
         last_index = choice.last_index
         verification = replay.verification_text(run, last_index, replayed["verified_index"])
-    has_other_history = isinstance(later_writes, wal.Unusable) and later_writes.has_other_history
-    if bundle and not has_other_history:
-        has_other_history = wal.has_other_history(step)
-    if later_writes and not run.options["restore_until"]:
-        later_puts.check(step, bundle, later_writes, has_other_history)
-    planned, owned, conflicts = _plan_writes(step, source, has_other_history)
+    later.require_no_lost_puts()
+    planned, owned, conflicts = _plan_writes(step, source, later)
     text = key_restore.plan_text(run, last_index, verification, planned["outcomes"])
     _check_conflicts(step, conflicts, planned["outcomes"], text)
-    _check_garbage_collector(step, owned, _find_collectors(step, owned, choice, later_writes), text)
+    _check_garbage_collector(step, owned, _find_collectors(step, owned, later), text)
     if has_writes(planned["outcomes"]):
         step.add_plan(text)
     else:
@@ -104,23 +101,12 @@ def plan(step: Step) -> Result:
     return {**planned, "takes_backup": takes_backup, "text": text, "verification": verification, **reviewed}
 
 
-def _search_later_writes(step: Step, choice: Choice | Refusal) -> SearchData | wal.Unusable:
-    """Returns the writes and deletions that a WAL records after the backup, or why no WAL is usable."""
-    if isinstance(choice, Refusal):
-        return wal.unusable(choice)
-    searched = wal.search(step, choice)
-    if isinstance(searched, wal.Unusable):
-        return searched
-    _used_wal, later_writes = searched
-    return later_writes
-
-
-def _show_later_writes(step: Step, later_writes: SearchData | wal.Unusable) -> None:
+def _show_later_writes(step: Step, later: LaterWrites) -> None:
     """Shows the writes since the backup. They precede the plan, because they help to correct a refused selection."""
-    if isinstance(later_writes, wal.Unusable):
-        step.show(replay.unavailable_text(later_writes.cause))
+    if isinstance(later.searched, wal.Unusable):
+        step.show(replay.unavailable_text(later.searched.cause))
     else:
-        step.show(deletions.search_text(step.run, later_writes))
+        step.show(deletions.search_text(step.run, later.searched.found, later.file.is_foreign))
 
 
 def _check_conflicts(step: Step, conflicts: list[ConflictData], outcomes: Outcomes, plan_text: str) -> None:
@@ -128,20 +114,17 @@ def _check_conflicts(step: Step, conflicts: list[ConflictData], outcomes: Outcom
     if not conflicts:
         return
     rest = without_conflicts_text(step.run, conflicts, outcomes)
-    refusal = conflict_refusal(conflicts, has_rest=bool(rest))
+    refusal = conflict_refusal(conflicts, step.run.options["accept"], has_rest=bool(rest))
     if not refusal.is_accepted(step.run.options["accept"]):
         step.show(plan_text + rest)
     require_accepted(step, refusal)
 
 
-def _find_collectors(
-    step: Step, owned: list[OwnedData], choice: Choice | Refusal, later_writes: SearchData | wal.Unusable | None
-) -> list[str]:
+def _find_collectors(step: Step, owned: list[OwnedData], later: LaterWrites) -> list[str]:
     """Returns the kube-controller-manager processes that saw the deletion of the selected keys, if that matters."""
     if not any(map(collector.needs_collectors, owned)):
         return []
-    later_writes = later_writes or _search_later_writes(step, choice)
-    collectors = [] if isinstance(later_writes, wal.Unusable) else later_writes["collectors"]
+    collectors = [] if isinstance(later.searched, wal.Unusable) else later.searched.found["collectors"]
     if step.run.options["restore_revision"]:
         return [*collectors, *key_history.search(step)["collectors"]]
     return collectors
@@ -164,10 +147,11 @@ class _Selection(t.TypedDict, total=False):
     patterns: list[str]
     revision: int | None
     managers: t.Any
+    released: list[str]
 
 
 def _plan_writes(
-    step: Step, source: HostFile | None, has_other_history: bool
+    step: Step, source: HostFile | None, later: LaterWrites
 ) -> tuple[Result, list[OwnedData], list[ConflictData]]:
     """Extracts the selected keys from the snapshot, and plans their writes on a host that can reach the cluster.
 
@@ -176,6 +160,7 @@ def _plan_writes(
     """
     run = step.run
     host = key_restore.writing_host(run, source)
+    backup = key_restore.source_of(run, later.has_other_history)
     with step.on(host), step.staging() as staging:
         selection: _Selection
         if source and source["host"] == host:
@@ -190,18 +175,22 @@ def _plan_writes(
             # The plan is a second file.
             snapshot_files.upload(step, host, selected, staging, copies=2)
             selection = {"managers": managers}
-        call = Call(
-            member_keys.plan,
-            **waiting(step),
-            staging=staging.path,
-            source=key_restore.source_of(run, has_other_history)._asdict(),
-            quota=quota.quota_of(run.of(host)),
-            **selection,
-        )
-        result = step.call(call)
+        result = step.call(_plan_call(step, staging.path, backup, selection))
         file = snapshot_files.keep(host, staging)
+    released = later.released(result["leased"]) if result["leased"] else []
+    if released:
+        selection = {"managers": result["managers"], "released": released}
+        with step.on(host):
+            # The first plan has given the warnings.
+            result = step.probe(_plan_call(step, file["path"], backup, selection))
     planned = {"outcomes": result["outcomes"], "managers": result["managers"], "file": file}
     return planned, result["owned"], result["conflicts"]
+
+
+def _plan_call(step: Step, path: str, backup: SourceBackup, selection: _Selection) -> Call[Result]:
+    """Returns the call that plans the writes in the file `path` on the step's host."""
+    limit = quota.quota_of(step.run.of(step.host))
+    return Call(member_keys.plan, **waiting(step), staging=path, source=backup._asdict(), quota=limit, **selection)
 
 
 def _select_on_controller(step: Step, source: HostFile | None) -> tuple[str, t.Any]:
@@ -215,7 +204,7 @@ def _select_on_controller(step: Step, source: HostFile | None) -> tuple[str, t.A
         else:
             with snapshot_files.on_controller(step) as backup:
                 unmatched, managers = select_keys(backup, patterns, selected, revision)
-    require_accepted(step, check_patterns(unmatched))
+    require_accepted(step, check_patterns(unmatched, step.run.options["accept"]))
     return selected, managers
 
 

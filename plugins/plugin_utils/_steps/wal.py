@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import typing as t
+from pathlib import Path
 
 from ...module_utils._core.backup import point_in_time
 from ...module_utils._core.backup.point_in_time import END, Candidate, Choice
@@ -25,7 +26,7 @@ from ...module_utils._core.role.data.replay import choose_logs, member_checkpoin
 from ...module_utils._core.role.run.host_prerequisites import missing_binary
 from ...module_utils._formats.bbolt.key_history import HistorySample
 from ...module_utils._functions import member_replay, member_replay_search
-from ...module_utils._functions.member_logs import LogSource
+from ...module_utils._functions.member_logs import ArchivedData, LogSource
 from ...module_utils._operations.keys.outline import outline_of, save_outline
 from ...module_utils._operations.restore.history_check import sample_difference
 from .._call import Call
@@ -42,6 +43,13 @@ class Unusable(t.NamedTuple):
     result: Result
     cause: str
     has_other_history: bool = False
+
+
+class Searched(t.NamedTuple):
+    """The WAL that was searched, and the writes that it records after the backup."""
+
+    used: Candidate
+    found: SearchData
 
 
 class Replayed(t.NamedTuple):
@@ -70,13 +78,35 @@ def unusable(refusal: Refusal, has_other_history: bool = False) -> Unusable:
     return Unusable(_failed_result(refusal), refusal.message, has_other_history)
 
 
-def search(step: Step, choice: Choice) -> tuple[Candidate, SearchData] | Unusable:
+def search(step: Step, choice: Choice | Refusal) -> Searched | Unusable:
     """Returns the first usable WAL with the writes that it records after the backup, or why no WAL is usable."""
+    if isinstance(choice, Refusal):
+        return unusable(choice)
     used = _first_usable(step, choice, _search_candidate)
     if isinstance(used, Unusable):
         return used
     candidate, result = used
-    return candidate, result["found"]
+    return Searched(candidate, result["found"])
+
+
+def fetch_writes(step: Step, candidate: Candidate, start: int | None) -> str:
+    """Returns a file on the controller with a WAL's writes to the selected keys, without values. Raises OSError.
+
+    They follow the entry `start`. With None, they are all that the WAL has.
+    """
+    file = snapshot_files.new_file()
+    Path(file).touch(0o600)
+    with step.staging(candidate.host) as staging:
+        call = Call(
+            member_replay_search.save_writes,
+            log=_log_source(step, candidate, archived=None),
+            patterns=step.run.options["restore_keys"],
+            start=start,
+            committed=candidate.committed,
+            staging=staging.path,
+        )
+        staging.fetch(file, step.call(call.on(candidate.host))["staged_size"])
+    return file
 
 
 def has_other_history(step: Step) -> bool:
@@ -109,12 +139,7 @@ def _first_usable(
     on_controller = ""
     with contextlib.ExitStack() as stack:
         for candidate in choice.candidates:
-            log: LogSource = {
-                **data_paths(run.of(candidate.host)),
-                "suffix": candidate.log["suffix"],
-                "uses_wal": candidate.uses_wal,
-                "archived": increments.provide_bundle(step, choice.bundle, candidate.host),
-            }
+            log = _log_source(step, candidate, increments.provide_bundle(step, choice.bundle, candidate.host))
             path = snapshot_files.path_on(run, candidate.host)
             if not (path or on_controller):
                 on_controller = stack.enter_context(snapshot_files.on_controller(step))
@@ -123,6 +148,11 @@ def _first_usable(
                 return candidate, result
             failures.append((candidate.host, result))
     return _explain_failures(step, choice, failures)
+
+
+def _log_source(step: Step, candidate: Candidate, archived: ArchivedData | None) -> LogSource:
+    paths = data_paths(step.run.of(candidate.host))
+    return {**paths, "suffix": candidate.log["suffix"], "uses_wal": candidate.uses_wal, "archived": archived}
 
 
 def _search_candidate(step: Step, attempt: _Attempt, only_compares: bool = False) -> Result:

@@ -6,8 +6,13 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.later_puts import Present, best_state, missing_keys
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Selection
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.sources import Extent, Source
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.spill import SpilledPartitions
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_replay_search
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.outline import outline_of, save_outline
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.sources import add_saved_writes, read_history
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.history_check import read_ending
 
 from etcd_testbed import Cluster, waiting
 from tests.integration.modules.driver import call_function
@@ -18,16 +23,20 @@ from tests.support.log_sources import log_source
 
 
 def lost_puts(cluster, backup):
-    """Searches with the outline of the backup, as for a file on the controller."""
+    """Returns the state with the lost puts, or None if there are none."""
     wait_stored(cluster)
-    outline = backup.with_name("outline.json")
-    outline.unlink(missing_ok=True)
-    save_outline(outline_of(str(backup), ["/app/*"]), str(outline))
-    last_index = choose(backup, cluster.members).last_index
-    entries = {"log": log_source(cluster.leader.data_dir), "last_index": last_index, "committed": last_index}
-    run = call_function(member_replay_search.search, staging=outline, patterns=["/app/*"], **entries)
+    saved = backup.with_name("writes")
+    saved.unlink(missing_ok=True)
+    start = read_ending(str(backup)).raft_index
+    entries = {"start": start, "committed": choose(backup, cluster.members).last_index}
+    log = log_source(cluster.leader.data_dir)
+    run = call_function(member_replay_search.save_writes, log=log, staging=saved, patterns=["/app/*"], **entries)
     assert run.ok, run
-    return run["found"]["lost_puts"]
+    history = read_history(str(backup), Selection(["/app/*"]))
+    source = Source(history.selection, Extent("", "", start, start), SpilledPartitions(), history)
+    add_saved_writes(source, str(saved))
+    missing = dict(missing_keys(history, [source], Present(source, lambda lease: lease not in source.revoked_leases)))
+    return best_state([source], missing) if any(key.is_lost for key in missing.values()) else None
 
 
 @pytest.mark.parametrize("version", one_of_each_minor("3.4"))
@@ -48,8 +57,8 @@ def test_only_puts_that_a_replay_brings_back_are_lost(version, tmp_path):
         expected = stored(cluster)
         cluster.etcdctl("del", "--prefix", "/app/")
         lost = lost_puts(cluster, backup)
-        assert (lost["keys"]["count"], lost["left"]["count"]) == (10, 0)
+        assert len(lost.keys) == 10
 
-        _run, replayed = replay(cluster, backup, cluster.leader, lost["until"], only_keys=True)
+        _run, replayed = replay(cluster, backup, cluster.leader, lost.position, only_keys=True)
         write(cluster, plan(cluster, backup, database=replayed)[1])
         assert (stored(cluster), lost_puts(cluster, backup)) == (expected, None)

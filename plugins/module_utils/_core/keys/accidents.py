@@ -94,6 +94,8 @@ class SelectedWrites:
 
     def __init__(self, patterns: t.Iterable[str]) -> None:
         self.count = 0
+        self.has_deletion_after_put = False
+        self._has_put = False
         self._selection = Selection(patterns)
         self._first: list[Write] = []
         self._last: deque[Write] = deque(maxlen=_SHOWN_WRITES)
@@ -102,6 +104,8 @@ class SelectedWrites:
         if not self._selection.may_overlap(write.key, write.range_end):
             return
         self.count += 1
+        self._has_put |= write.is_put
+        self.has_deletion_after_put |= self._has_put and not write.is_put
         if len(self._first) < _SHOWN_WRITES:
             self._first.append(write)
         else:

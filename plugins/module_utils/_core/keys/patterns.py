@@ -141,6 +141,15 @@ class Selection:
         """Returns the patterns that match the key, regardless of the exceptions."""
         return self._included.matching(key)
 
+    def names(self, key: bytes) -> bool:
+        """Returns whether a pattern without a wildcard matches the key."""
+        return any(len(pattern.parts) == 1 for pattern in self.including(key))
+
+    def unmatched(self, keys: t.Iterable[bytes]) -> list[str]:
+        """Returns the patterns that match none of the keys."""
+        matched = {pattern for key in keys for pattern in self.including(key)}
+        return [pattern.text for pattern in self.patterns if pattern not in matched]
+
     def may_overlap(self, key: bytes, range_end: bytes) -> bool:
         if not range_end:
             return self.matches(key)

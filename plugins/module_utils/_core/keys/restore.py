@@ -28,6 +28,8 @@ TERMINATING = "terminating"
 # The key differs, because it now records the allocation of another Kubernetes object.
 REASSIGNED = "reassigned"
 LEASE_GONE = "lease_gone"
+# The key's lease exists, but its client has deleted the key, as it does to release a lock.
+RELEASED = "released"
 # The key differs, because a client has taken it over with another lease.
 TAKEN_OVER = "taken_over"
 # A client has written the key since the plan, so it is left alone.
@@ -86,12 +88,14 @@ class SourceBackup(t.NamedTuple):
     """The backup from which keys are restored.
 
     `cluster_id` is None without a metadata record. `has_other_history` means that the members' data has other writes.
+    `successors` are the IDs of the clusters that a restore or recovery has made in its place.
     """
 
     cluster_id: str | None
     member_ids: t.Sequence[str]
     revision: int
     has_other_history: bool
+    successors: t.Sequence[str] = ()
 
 
 class Tally:
@@ -123,6 +127,10 @@ def first_names(keys: KeyCount, limit: int) -> list[str]:
 def describe_key_count(keys: KeyCount, limit: int = _NAMES_IN_SENTENCE) -> str:
     """Returns the number of keys, with the first names in parentheses."""
     return f"{count_text(keys['count'])} ({', '.join(first_names(keys, limit))})"
+
+
+def describe_keys(keys: t.Collection[bytes]) -> str:
+    return describe_key_count({"count": len(keys), "names": list(map(printable, sorted(keys)[:SHOWN_NAMES]))})
 
 
 def has_writes(outcomes: Outcomes) -> bool:
@@ -170,7 +178,7 @@ def no_keys_selected(patterns: t.Sequence[str]) -> Refusal:
     )
 
 
-def check_patterns(unmatched: t.Sequence[str]) -> Refusal | None:
+def check_patterns(unmatched: t.Sequence[str], accept: t.Sequence[str]) -> Refusal | None:
     """Refuses a selection of which some patterns match no key, because the run would restore only a part of it."""
     if not unmatched:
         return None
@@ -181,18 +189,20 @@ def check_patterns(unmatched: t.Sequence[str]) -> Refusal | None:
             "Correct or remove such a pattern. It must match the whole key, so end a prefix with *. If its keys did "
             "not exist in that state, restore them from another one in a separate run. To restore only the keys of "
             "the other patterns, use {}.",
-            terms.accept(codes.UNMATCHED_PATTERN),
+            terms.accept(",".join([*accept, codes.UNMATCHED_PATTERN])),
         ),
     )
 
 
-def check_source(source: SourceBackup, cluster: Cluster) -> Refusal | None:
-    """Refuses a backup that is not from the running cluster's own past."""
+def check_source(source: SourceBackup, cluster: Cluster, accept: t.Sequence[str]) -> Refusal | None:
+    """Refuses a backup that is neither from the running cluster's own past, nor of a cluster that it has replaced."""
     cluster_id = hex_id(cluster.cluster_id)
+    if cluster_id in source.successors:
+        return None
     revision = max(status.revision for status in cluster.statuses)
     member_ids = {hex_id(member.member_id) for member in cluster.members}
     if source.cluster_id not in (None, cluster_id):
-        evidence = f"it has the cluster ID {source.cluster_id}. A restore or recovery also changes the ID"
+        evidence = f"it has the cluster ID {source.cluster_id}, and no restore or recovery has replaced its state"
     elif source.cluster_id is None and member_ids.isdisjoint(source.member_ids):
         evidence = "it has none of the present members"
     elif source.revision > revision:
@@ -206,7 +216,7 @@ def check_source(source: SourceBackup, cluster: Cluster) -> Refusal | None:
         f"the backup is not from the running cluster {cluster_id}: {evidence}",
         advise(
             "Check the inventory and etcd_cluster_restore_from. To copy the keys from this backup, use {}.",
-            terms.accept(codes.OTHER_CLUSTER_BACKUP),
+            terms.accept(",".join([*accept, codes.OTHER_CLUSTER_BACKUP])),
         ),
     )
 

@@ -1,124 +1,155 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the puts to selected keys that later sources have, and that both a backup and the running cluster lack."""
+"""Follows the selected keys through the writes of a snapshot's history, or of increments and a WAL."""
 
 from __future__ import annotations
 
 import bisect
+import functools
+import heapq
 import itertools
 import math
 import typing as t
 
-from ..state.partitions import Partitions
-from .later_puts import checksum
+from ..records.keys import DeletionData
+from ..state.partitions import Item, Partitions
 from .patterns import TO_THE_END, Selection
+from .writes import Write
 
 
 class Put(t.NamedTuple):
-    """The last put to a key. Its value exists from `position` until just before `deleted`."""
+    """The last put to a key. Its value exists from `position` until just before `ended`.
 
-    position: int
-    checksum: int
-    lease: int
-    deleted: float = math.inf
+    It ends with a deletion, which makes it `is_gone`, or with Kubernetes' mark for one. Without a `checksum`, the
+    source has only the key's deletion.
+    """
 
-    def deleted_by(self, position: float) -> Put:
-        return self._replace(deleted=position) if position < self.deleted else self
+    position: int = 0
+    checksum: int | None = None
+    lease: int = 0
+    # The put follows the backup from which keys are restored.
+    is_later: bool = False
+    ended: float = math.inf
+    is_gone: bool = False
+    # A later request has deleted this key alone, and not as part of a range.
+    has_own_deletion: bool = False
+
+    @property
+    def exists(self) -> bool:
+        return self.ended == math.inf
+
+    def has_value_of(self, other: Put) -> bool:
+        return (self.checksum, self.lease) == (other.checksum, other.lease)
+
+    def ended_by(self, position: int) -> Put:
+        return self._replace(ended=min(position, self.ended))
+
+
+class Extent(t.NamedTuple):
+    """The states of a source. The role's `variable` selects one in the file `path`, which is "" for the cluster.
+
+    `first` is the position of its first state, and the writes after `since` follow the backup to restore from.
+    """
+
+    path: str
+    variable: str
+    first: int
+    since: int
 
 
 class Source:
-    """The last puts to the selected keys in the snapshot `path`, or in its increments. The cluster itself has no path.
+    """The writes to the selected keys up to the position `last`. They follow the last state of any `base`.
 
-    The role's `variable` selects one of its states, from the position `first` to `last`. The empty `storage` gets
-    the writes.
+    The empty `storage` gets them. `groups` are the groups of deletions in them, if a search has found those.
     """
 
-    def __init__(
-        self, selection: Selection, path: str, variable: str, first: int, last: int, storage: Partitions
-    ) -> None:
-        self.path = path
-        self.variable = variable
-        self._selection = selection
-        self._first = first
-        self._last = last
-        # Each has the key, the position, the checksum or None for a deletion, the lease, and the next range's number.
+    def __init__(self, selection: Selection, extent: Extent, storage: Partitions, base: Source | None = None) -> None:
+        self.selection = selection
+        self.extent = extent
+        self.last = extent.first
+        self.groups: t.Sequence[DeletionData] = ()
+        self.revoked_leases: set[int] = set()
+        self._base = base
+        # Each item has a serial number, and the fields of a Write.
         self._writes = storage
-        self._ranges: list[tuple[int, bytes, bytes]] = []
+        self._ranges: list[Item] = []
+        self._numbers = itertools.count()
+        self._selection_of = functools.lru_cache(maxsize=None)(Selection)
 
-    def put(self, position: int, key: bytes, value: bytes, lease: int) -> None:
-        if self._selection.matches(key):
-            self._writes.add(key, (key, position, checksum(value, lease), lease, len(self._ranges)))
-
-    def delete(self, position: int, key: bytes, range_end: bytes = b"") -> None:
-        if not self._selection.may_overlap(key, range_end):
-            return
-        if range_end:
-            self._ranges.append((position, key, range_end))
-        else:
-            self._writes.add(key, (key, position, None, 0, 0))
-
-    def continued(self, first: int, last: int, storage: Partitions) -> Source:
-        """Returns the source for the entries `first` to `last`, which begins with this snapshot's last state."""
-        for puts in self.partitions():
-            for key, put in _present(puts).items():
-                storage.add(key, (key, first, put.checksum, put.lease, 0))
-        return Source(self._selection, self.path, "restore_until", first, last, storage)
-
-    def stops(self) -> t.Iterator[int]:
-        """Yields the last position, and those just before a deletion."""
-        yield self._last
-        deletions = (position for writes in self._writes for _key, position, value, *_rest in writes if value is None)
-        for position in itertools.chain(deletions, (position for position, _start, _end in self._ranges)):
-            yield max(position - 1, self._first)
+    def add(self, write: Write) -> None:
+        """Processes the next write."""
+        self.last = max(self.last, write.entry)
+        if write.is_revocation:
+            self.revoked_leases.add(write.lease)
+        elif write.range_end and self.selection.may_overlap(write.key, write.range_end):
+            self._ranges.append((next(self._numbers), *write))
+        elif not write.range_end and self.selection.matches(write.key):
+            self._writes.add(write.key, (next(self._numbers), *write))
 
     def partitions(self) -> t.Iterator[dict[bytes, Put]]:
         """Yields the last puts by key, for one partition of the keys at a time."""
-        for writes in self._writes:
-            puts = {}
-            next_ranges = {}
-            for key, position, value, lease, next_range in writes:
-                if value is not None:
-                    puts[key] = Put(position, value, lease)
-                    next_ranges[key] = next_range
-                elif key in puts:
-                    puts[key] = puts[key].deleted_by(position)
-            yield {key: put.deleted_by(self._range_deletion(key, next_ranges[key])) for key, put in puts.items()}
+        bases = self._base.partitions() if self._base else itertools.repeat({})
+        for base, writes in zip(bases, self._writes):
+            first = self.extent.first
+            existing = {key: put._replace(position=first) for key, put in base.items() if put.exists}
+            keys = _Keys(existing, self.extent.since)
+            for _number, *fields in heapq.merge(writes, self._ranges):
+                write = Write(*fields)
+                if write.is_put:
+                    keys.put(write, self._end_of_deletion(write))
+                else:
+                    keys.delete(write)
+            yield keys.puts
 
-    def _range_deletion(self, key: bytes, next_range: int) -> float:
-        """Returns the position at which the range with this number, or a later one, has first deleted a key."""
-        for position, start, end in self._ranges[next_range:]:
-            if start <= key and (key < end or end == TO_THE_END):
-                return position
-        return math.inf
-
-
-def _present(puts: t.Mapping[bytes, Put]) -> dict[bytes, Put]:
-    return {key: put for key, put in puts.items() if put.deleted == math.inf}
-
-
-def lost_values(
-    sources: t.Iterable[Source], backup: Source, cluster: Source, leases: t.Container[int]
-) -> dict[bytes, int]:
-    """Returns the checksums of the last values that the cluster would lack after a restore of the backup's.
-
-    `sources` are in the order of time. `leases` are the cluster's.
-    """
-    lost = {}
-    for saved_puts, live_puts, *later in zip(*(source.partitions() for source in (backup, cluster, *sources))):
-        saved = {key: put.checksum for key, put in _present(saved_puts).items()}
-        present = _present(live_puts)
-        last_puts = {key: put for puts in later for key, put in puts.items()}
-        for key, put in last_puts.items():
-            if key not in present and put.checksum != saved.get(key) and (not put.lease or put.lease in leases):
-                lost[key] = put.checksum
-    return lost
+    def _end_of_deletion(self, put: Write) -> int:
+        """Returns the last position at which a deletion of the key shows that the put was a part of that deletion."""
+        for group in self.groups:
+            is_during = (group["until"] or 0) < put.entry < group["last_index"]
+            is_kubernetes = put.is_object or group["namespaces"]
+            if is_during and is_kubernetes and self._selection_of(tuple(group["patterns"])).matches(put.key):
+                # This is a status, or a mark that is encrypted.
+                return group["last_index"]
+        # A put and a deletion in one entry are the two branches of a transaction.
+        return put.entry
 
 
-def best_state(source: Source, lost: t.Mapping[bytes, int]) -> tuple[int, set[bytes]]:
-    """Returns the first of a source's stops that has the most of the lost values, and their keys."""
-    puts = {key: put for part in source.partitions() for key, put in part.items() if put.checksum == lost.get(key)}
-    starts = sorted(put.position for put in puts.values())
-    ends = sorted(put.deleted for put in puts.values())
-    stop = max(source.stops(), key=lambda stop: (bisect.bisect(starts, stop) - bisect.bisect(ends, stop), -stop))
-    return stop, {key for key, put in puts.items() if put.position <= stop < put.deleted}
+class _Keys:
+    """The last `puts` to some keys, while the writes are applied to them."""
+
+    def __init__(self, puts: dict[bytes, Put], since: int) -> None:
+        self.puts = puts
+        self._since = since
+        self._existing = sorted(puts)
+        # The put that is the key's last one again if the key is deleted up to some position, after that position.
+        self._replaced: dict[bytes, tuple[int, Put]] = {}
+
+    def put(self, write: Write, end_of_deletion: int) -> None:
+        earlier = self.puts.get(write.key, Put())
+        if write.is_update and earlier.is_gone:
+            # The request has failed, because it requires the key to exist.
+            return
+        if write.key not in self.puts or earlier.is_gone:
+            bisect.insort(self._existing, write.key)
+        if write.is_terminating:
+            self.puts[write.key] = earlier.ended_by(write.entry)._replace(is_gone=False)
+            return
+        if self._replaced.get(write.key, (0,))[0] < write.entry:
+            self._replaced[write.key] = end_of_deletion, earlier.ended_by(write.entry)
+        self.puts[write.key] = Put(write.entry, write.checksum, write.lease, write.entry > self._since)
+
+    def delete(self, write: Write) -> None:
+        start = bisect.bisect_left(self._existing, write.key)
+        end = len(self._existing)
+        if write.range_end != TO_THE_END:
+            end = bisect.bisect_left(self._existing, write.range_end or write.key + b"\0")
+        deleted = self._existing[start:end]
+        del self._existing[start:end]
+        # A client also releases a lock that an accident has already deleted.
+        for key in deleted if write.range_end else [write.key]:
+            end_of_deletion, replaced = self._replaced.pop(key, (0, Put()))
+            put = replaced if write.entry <= end_of_deletion else self.puts.get(key, Put())
+            is_own = write.entry > self._since and not (write.range_end or write.is_bulk)
+            self.puts[key] = put.ended_by(write.entry)._replace(
+                is_gone=True, has_own_deletion=put.has_own_deletion or is_own
+            )

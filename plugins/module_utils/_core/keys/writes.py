@@ -16,6 +16,7 @@ class Write(t.NamedTuple):
     is_update: the request requires the key to exist.
     is_object, is_terminating: whether the value is a Kubernetes object, and is marked for deletion. None is unknown.
     is_bulk: the revision has deleted other keys too. That is all that a history shows of the deletion of a range.
+    checksum, lease: those of a put's value. A deletion with a lease is the revocation of that lease.
     """
 
     entry: int
@@ -27,6 +28,12 @@ class Write(t.NamedTuple):
     is_object: bool = False
     is_terminating: bool | None = None
     is_bulk: bool = False
+    checksum: int | None = None
+    lease: int = 0
+
+    @property
+    def is_revocation(self) -> bool:
+        return bool(self.lease) and not self.is_put
 
 
 @dataclass(eq=False)

@@ -56,19 +56,6 @@ class WriteData(t.TypedDict):
     target: str
 
 
-class LostPutsData(t.TypedDict):
-    """The selected keys that were put after a backup and then deleted.
-
-    A replay to the entry `until` has their last values, except for those of the keys in `left`.
-    """
-
-    keys: KeyCount
-    # The search could not follow all keys that were put.
-    may_have_more: bool
-    until: int
-    left: KeyCount
-
-
 class SearchData(t.TypedDict):
     """The deletions and writes that a search has found in the WAL.
 
@@ -79,7 +66,8 @@ class SearchData(t.TypedDict):
     hidden: HiddenData
     writes: list[WriteData]
     write_count: int
-    lost_puts: LostPutsData | None
+    # A request that deletes selected keys follows a put to one, so the backup may lack a deleted value.
+    has_deletion_after_put: bool
     # The holders of kube-controller-manager's lease while selected keys were deleted. An unknown one is "".
     collectors: list[str]
     # When the first entry of each group was written, by its index. Only archived entries have a time.

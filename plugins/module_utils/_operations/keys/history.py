@@ -5,22 +5,18 @@
 
 from __future__ import annotations
 
-import itertools
 import typing as t
 
 from ..._core.keys.kubernetes.layout import MANAGER_LEASE
 from ..._core.records.keys import KeyHistoryData
-from ..._formats.bbolt.database import ReadAt
 from ..._formats.bbolt.database_content import read_content
-from ..._formats.bbolt.key_count import parse_revision_key
-from ..._formats.bbolt.key_digests import read_records
 from ..._formats.kubernetes_objects import lease_renewal
 from ..._formats.raft.key_writes import LoggedWrite
-from ..._formats.wire_format import Fields, decode
+from ..._formats.wire_format import Fields
 from ..data.database_file import open_database
 from .outline import outline_of
 from .search import Search
-from .sources import read_leases
+from .sources import read_leases, stored_writes
 
 # Bounds the memory. The expiry of further keys is listed as a deletion.
 _MAX_EXPIRING_KEYS = 200_000
@@ -56,7 +52,7 @@ def search_history(snapshot: str, patterns: t.Sequence[str] = (), source_revisio
         search = Search(outline_of(snapshot, patterns, first), patterns, source_revision or 0)
         expiring = _ExpiringKeys(read_leases(snapshot))
         begins_at = 0
-        for revision, fields, is_deletion, is_bulk in _stored_writes(read_at, last):
+        for revision, fields, is_deletion, is_bulk in stored_writes(read_at, last):
             was_expiring = expiring.add(fields)
             value = None if is_deletion else fields.get("value", b"")
             if revision <= first:
@@ -66,12 +62,3 @@ def search_history(snapshot: str, patterns: t.Sequence[str] = (), source_revisio
                 is_update = fields.get("create_revision", revision) < revision
                 search.add(LoggedWrite(revision, "", fields["key"], b"", value, is_update), is_bulk)
     return {**search.finish(), "first_revision": first, "last_revision": last, "begins_at": begins_at}
-
-
-def _stored_writes(read_at: ReadAt, last: int) -> t.Iterator[tuple[int, Fields, bool, bool]]:
-    """Yields each record's revision and fields, whether it is a deletion, and whether it is one of several."""
-    runs = itertools.groupby(read_records(read_at, 0, last), lambda record: parse_revision_key(record[0]))
-    for (revision, is_deletion), records in runs:
-        first_two = list(itertools.islice(records, 2))
-        for _revision_key, record in itertools.chain(first_two, records):
-            yield revision, decode("KeyValue", record), is_deletion, is_deletion and len(first_two) > 1

@@ -140,14 +140,15 @@ class PlanReview:
             self._owned.add(root, record.key)
         return outcome
 
-    def check_containers(self) -> Refusal | None:
+    def check_containers(self, accept: t.Sequence[str]) -> Refusal | None:
         """Refuses the plan if a restored object's Namespace or CRD would be marked for deletion afterwards."""
         for key in sorted(self._needed_containers):
             in_source, outcome = self._selected_containers.get(key, (Metadata(), ""))
             if in_source.is_terminating and outcome != rules.DIFFERENT:
                 return collector.terminating_in_source(self._layout.parts(key))
             if outcome != rules.OVERWRITE and self._is_terminating_in_cluster(key):
-                return collector.still_terminating(key, self._layout.parts(key), key in self._selected_containers)
+                is_selected = key in self._selected_containers
+                return collector.still_terminating(key, self._layout.parts(key), is_selected, accept)
         return None
 
     def warnings(self) -> t.Iterator[str]:

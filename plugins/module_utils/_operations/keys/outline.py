@@ -8,13 +8,11 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ..._core.keys.existing import KeySample, Recent
-from ..._core.keys.later_puts import checksum
+from ..._core.keys.existing import KeySample
 from ..._core.keys.patterns import Selection
 from ..._formats.bbolt.key_count import Version, visit_versions
 from ..._formats.bounded import MAX_DATA_BYTES, read_bytes
 from ..._formats.raft.origin import StoredPut
-from ..._formats.wire_format import decode
 from ..data.database_file import open_database
 from ..restore.history_check import Ending, read_ending
 from .kubernetes import Managers, SourceReader
@@ -24,8 +22,7 @@ from .spool import create_private_file
 class Outline(t.NamedTuple):
     """A summary of a backup for a search in the WAL: its last entry, and samples of all and of the selected keys.
 
-    `marked` has the keys of the Kubernetes Namespaces and CustomResourceDefinitions that are being deleted. `checksums`
-    are those of the selected keys that were written last.
+    `marked` has the keys of the Kubernetes Namespaces and CustomResourceDefinitions that are being deleted.
     """
 
     ending: Ending
@@ -34,7 +31,6 @@ class Outline(t.NamedTuple):
     managers: Managers
     marked: list[bytes]
     extensions: list[bytes]
-    checksums: dict[bytes, int]
 
 
 def outline_of(snapshot: str, patterns: t.Iterable[str] = (), revision: int | None = None) -> Outline:
@@ -44,7 +40,6 @@ def outline_of(snapshot: str, patterns: t.Iterable[str] = (), revision: int | No
     """
     keys = KeySample()
     selected = KeySample()
-    checksums: Recent[bytes, int] = Recent()
     selection = Selection(patterns)
     source = SourceReader(revision)
 
@@ -55,25 +50,21 @@ def outline_of(snapshot: str, patterns: t.Iterable[str] = (), revision: int | No
         if version.is_deletion:
             keys.delete(version.key)
             selected.delete(version.key)
-            checksums.items.pop(version.key, None)
             return
         keys.put(version.key)
         if selection.matches(version.key):
             selected.put(version.key)
-            fields = decode("KeyValue", version.read())
-            checksums.store(version.key, checksum(fields.get("value", b""), fields.get("lease", 0)))
 
     with open_database(snapshot) as (read_at, _size, _in_use):
         visit_versions(read_at, add)
     extensions = sorted(source.layout.extensions)
     ending = read_ending(snapshot)
-    return Outline(ending, keys, selected, source.managers, sorted(source.marked), extensions, checksums.items)
+    return Outline(ending, keys, selected, source.managers, sorted(source.marked), extensions)
 
 
 def save_outline(outline: Outline, path: str) -> None:
     """Writes a backup's summary to a new JSON file. Raises OSError."""
     fields = {**outline._asdict(), "keys": vars(outline.keys), "selected": vars(outline.selected)}
-    fields["checksums"] = list(outline.checksums.items())
     # The file has a few values, so it is as private as the backup.
     with create_private_file(path) as file:
         file.write(json.dumps(fields, default=bytes.hex).encode())
@@ -91,7 +82,6 @@ def load_outline(path: str) -> Outline:
         fields["managers"],
         list(map(bytes.fromhex, fields["marked"])),
         list(map(bytes.fromhex, fields["extensions"])),
-        {bytes.fromhex(key): number for key, number in fields["checksums"]},
     )
 
 

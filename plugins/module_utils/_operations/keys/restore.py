@@ -13,14 +13,36 @@ from ..._core.keys import restore as rules
 from ..._core.keys.patterns import printable
 from ..._core.keys.restore import Record, Tally
 from ..._core.records.keys import Outcomes
-from .conflicts import ConflictSearch
+from ..._formats.kubernetes_objects import is_object
 from .keyspace import OVER_LIMIT, Keyspace
-from .kubernetes import PlanReview, may_have_owners
+from .kubernetes import may_have_owners
 from .spool import create_private_file, read_records, write_record
 
 
+class Review(t.Protocol):
+    def add(self, record: Record, outcome: str) -> str:
+        """Notes the planned outcome of a key, and returns it or another one."""
+
+
+class LeasedKeys:
+    """The keys with a lease that a plan `creates`. It leaves out the `released` ones. All are in hexadecimal."""
+
+    def __init__(self, released: t.Iterable[str]) -> None:
+        self.creates: list[str] = []
+        self._released = set(released)
+
+    def add(self, record: Record, outcome: str) -> str:
+        # Kubernetes deletes every object by itself, and those with a lease are Events.
+        if outcome != rules.CREATE or not record.lease or is_object(record.value):
+            return outcome
+        if record.key.hex() in self._released:
+            return rules.RELEASED
+        self.creates.append(record.key.hex())
+        return outcome
+
+
 def plan_writes(
-    keyspace: Keyspace, selected: str, dest: str, may_overwrite: bool, reviews: t.Sequence[PlanReview | ConflictSearch]
+    keyspace: Keyspace, selected: str, dest: str, may_overwrite: bool, reviews: t.Sequence[Review]
 ) -> tuple[Outcomes, int]:
     """Compares the records in the file `selected` with the cluster, and saves the plan in the file `dest`.
 

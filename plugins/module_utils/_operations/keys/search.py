@@ -5,23 +5,24 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ..._core.archive.target import period_text
 from ..._core.keys.accidents import Accidents, SelectedWrites
 from ..._core.keys.kubernetes.collector import Collectors
-from ..._core.keys.kubernetes.layout import MANAGER_LEASE, Layout
-from ..._core.keys.later_puts import LaterPuts
+from ..._core.keys.kubernetes.layout import MANAGER_LEASE
 from ..._core.keys.patterns import Selection
-from ..._core.keys.writes import Write
 from ..._core.records.keys import DeletionData, SearchData
-from ..._formats.kubernetes_objects import is_object, is_terminating, lease_holder
+from ..._formats.kubernetes_objects import lease_holder
+from ..._formats.raft.continuation import EntryReader
 from ..._formats.raft.key_writes import LoggedWrite, WriteReader, visit_writes
 from ..archive.bundle import archived_writes, increments_in
 from ..data.raft_files import Unreadable, read_entries
 from ..restore.member_logs import Paths
 from ..restore.replay_source import Archived, Source
 from .outline import Outline
+from .sources import save_write, without_value
 
 
 class Search:
@@ -34,18 +35,12 @@ class Search:
         )
         self._collectors = Collectors(holders, Selection(patterns), source_entry, outline.extensions)
         self._selected = SelectedWrites(patterns)
-        self._later_puts = LaterPuts(Selection(patterns), outline.checksums, Layout(holders, outline.extensions))
 
     def add(self, logged: LoggedWrite, is_bulk: bool = False) -> None:
         """Processes the next write. `is_bulk` is as in Write."""
-        if logged.lease and logged.value is None:
-            self._later_puts.revoke(logged.lease)
+        write = without_value(logged, is_bulk)
+        if write.is_revocation:
             return
-        write = _without_value(logged, is_bulk)
-        if logged.value is None:
-            self._later_puts.delete(write)
-        else:
-            self._later_puts.put(write, logged.value, logged.lease)
         self._accidents.add(write)
         self._selected.add(write)
         self._collectors.add(write)
@@ -59,7 +54,7 @@ class Search:
             "hidden": hidden,
             "writes": self._selected.shown(),
             "write_count": self._selected.count,
-            "lost_puts": self._later_puts.finish(deletions),
+            "has_deletion_after_put": self._selected.has_deletion_after_put,
             "collectors": sorted(self._collectors.found),
             "times": {},
         }
@@ -87,6 +82,26 @@ def search_log(
     return found
 
 
+def save_logged_writes(
+    paths: Paths, patterns: t.Sequence[str], start: int | None, committed: int, file: t.IO[bytes]
+) -> None:
+    """Saves a WAL's writes to the keys that match `patterns`, and its revocations, up to the entry `committed`.
+
+    Raises Unreadable if it lacks an entry after `start`. With None, saves whatever it has, even if uncommitted.
+    """
+    selection = Selection(patterns)
+
+    def save(logged: LoggedWrite) -> None:
+        if not logged.key or selection.may_overlap(logged.key, logged.range_end):
+            save_write(file, without_value(logged))
+
+    if start is None:
+        with contextlib.suppress(Unreadable):
+            read_entries(*paths, 0, EntryReader(0, lambda entry: visit_writes(entry, save)))
+    else:
+        _read_log(paths, WriteReader(start, save), committed, committed)
+
+
 def _read_log(paths: Paths, reader: WriteReader, last_index: int, committed: int) -> None:
     """Has the reader visit the WAL's writes up to `committed`.
 
@@ -112,21 +127,3 @@ def _deletion_periods(archived: Archived, deletions: t.Sequence[DeletionData]) -
         for index in filter(header.name.has_entry, indexes):
             times.setdefault(str(index), period_text(header.not_before, header.not_after))
     return times
-
-
-def _without_value(logged: LoggedWrite, is_bulk: bool) -> Write:
-    """Converts a WAL write to a summary without its value.
-
-    For a put, the summary says whether the value is a Kubernetes object, and whether that is marked for deletion.
-    """
-    if logged.value is None:
-        return Write(logged.entry, logged.user, logged.key, logged.range_end, is_bulk=is_bulk)
-    return Write(
-        logged.entry,
-        logged.user,
-        logged.key,
-        is_put=True,
-        is_update=logged.is_update,
-        is_object=is_object(logged.value),
-        is_terminating=is_terminating(logged.value),
-    )

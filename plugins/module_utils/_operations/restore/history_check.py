@@ -11,7 +11,7 @@ import typing as t
 
 from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
 from ..._formats.bbolt.database_content import read_content
-from ..._formats.bbolt.key_history import HistorySample, lacks_sample, newest_puts, sample_history
+from ..._formats.bbolt.key_history import HistorySample, histories_differ, lacks_sample, newest_puts, sample_history
 from ..._formats.raft.origin import EntryReached, OriginReader, StoredPut
 from ..data.database_file import database_path, open_database
 from ..data.raft_files import Unreadable, read_entries
@@ -93,6 +93,13 @@ def sample_difference(snapshot: str, sample: HistorySample) -> str:
         if lacks_sample(read_at, sample):
             return "its database has other writes at the same revisions"
     return ""
+
+
+def snapshots_differ(first: str, second: str) -> bool:
+    """Returns whether a sample shows other writes at the same revisions of two snapshots. Raises OSError."""
+    older, newer = sorted((first, second), key=lambda snapshot: read_ending(snapshot).revision)
+    with open_database(older) as (read_older, *_older_sizes), open_database(newer) as (read_newer, *_newer_sizes):
+        return histories_differ(read_older, read_newer)
 
 
 def database_difference(snapshot: str, paths: Paths) -> str:

@@ -86,9 +86,7 @@ def needs_collectors(owned: OwnedData) -> bool:
     return owned["holder"] not in (UNKNOWN, owned["source_holder"])
 
 
-def review(
-    owned: t.Sequence[OwnedData], collectors: t.Collection[str], accept: t.Container[str]
-) -> Refusal | list[str]:
+def review(owned: t.Sequence[OwnedData], collectors: t.Collection[str], accept: t.Sequence[str]) -> Refusal | list[str]:
     """Refuses to restore objects with owners if the kube-controller-manager that saw their deletion is still active.
 
     Otherwise returns warnings, which are empty if a restart is proven. `collectors` has the holders of the manager's
@@ -98,7 +96,7 @@ def review(
     for objects in owned:
         holder = objects["holder"]
         if holder != UNKNOWN and holder in (objects["source_holder"], *collectors):
-            refusal = _not_restarted(objects)
+            refusal = _not_restarted(objects, accept)
             if not refusal.is_accepted(accept):
                 return refusal
             warnings.append(f"Accepted {refusal.code}: {refusal.message}.")
@@ -111,7 +109,7 @@ def review(
     return warnings
 
 
-def _not_restarted(owned: OwnedData) -> Refusal:
+def _not_restarted(owned: OwnedData, accept: t.Sequence[str]) -> Refusal:
     return Refusal(
         codes.WOULD_BE_GARBAGE_COLLECTED,
         f"{describe_key_count(owned['keys'])} may have owners, and kube-controller-manager has not restarted since "
@@ -121,13 +119,13 @@ def _not_restarted(owned: OwnedData) -> Refusal:
             f"{_RESTART} {_WAIT}",
             advise(
                 "Only if it is stopped, or no owner was deleted, use {}.",
-                terms.accept(codes.WOULD_BE_GARBAGE_COLLECTED),
+                terms.accept(",".join([*accept, codes.WOULD_BE_GARBAGE_COLLECTED])),
             ),
         ),
     )
 
 
-def still_terminating(key: bytes, container: ObjectKey, is_selected: bool) -> Refusal:
+def still_terminating(key: bytes, container: ObjectKey, is_selected: bool, accept: t.Sequence[str]) -> Refusal:
     """Returns the refusal to restore objects whose namespace or CRD, stored at `key`, stays marked for deletion."""
     selection = "" if is_selected else f"add {exact_pattern(key)} to etcd_cluster_restore_keys, and "
     return Refusal(
@@ -137,7 +135,7 @@ def still_terminating(key: bytes, container: ObjectKey, is_selected: bool) -> Re
             "Wait until it is gone. If it is stuck on finalizers, leave those in place. Instead, {}use {}, which "
             "overwrites the marked objects and any other selected key that has changed.",
             selection,
-            terms.accept(codes.KEYS_DIFFER),
+            terms.accept(",".join(dict.fromkeys([*accept, codes.KEYS_DIFFER]))),
         ),
     )
 

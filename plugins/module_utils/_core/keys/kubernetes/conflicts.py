@@ -117,7 +117,7 @@ def conflicts_text(conflicts: t.Sequence[ConflictData]) -> str:
     return "; ".join(texts)
 
 
-def conflict_refusal(conflicts: t.Sequence[ConflictData], has_rest: bool) -> Refusal:
+def conflict_refusal(conflicts: t.Sequence[ConflictData], accept: t.Sequence[str], has_rest: bool) -> Refusal:
     """Returns the refusal for conflicts. `has_rest` means that a command for the other keys was printed."""
     return Refusal(
         codes.ALLOCATION_CONFLICT,
@@ -126,6 +126,6 @@ def conflict_refusal(conflicts: t.Sequence[ConflictData], has_rest: bool) -> Ref
             "{}To restore such an object, first make the newer one give up the value, and run this again. A Service "
             "gets other values if you delete and create it. Only to let both objects have the value, use {}.",
             "To restore the rest, run the command above. " if has_rest else "",
-            terms.accept(codes.ALLOCATION_CONFLICT),
+            terms.accept(",".join([*accept, codes.ALLOCATION_CONFLICT])),
         ),
     )

@@ -9,14 +9,13 @@ import typing as t
 
 from ...keys.bursts import NEAR
 from ...keys.kubernetes.collector import PREPARATION
-from ...keys.patterns import EXCEPT
 from ...keys.restore import count_text, describe_key_count
 from ...options.variables import PREFIX
 from ...output.lines import table, wrap
 from ...records.keys import DeletionData, HiddenData, SearchData
-from ...refusals.refusal import KEYS_DIFFER, UNMATCHED_PATTERN
+from ...refusals.refusal import KEYS_DIFFER
 from ..run.state import Run
-from .key_commands import omitted_lines, restore_command, source_file
+from .key_commands import FOREIGN_BACKUP, accepted_codes, omitted_lines, restore_command, source_file
 
 USE_OLDER_BACKUP = "For an earlier one, use an older backup."
 _PATTERNS_IN_ROW = 3
@@ -38,6 +37,8 @@ class Scope(t.NamedTuple):
     compacted: int = 0
     # The last revision of a history, or 0.
     last_revision: int = 0
+    # The source is of another cluster or history than the running one.
+    is_foreign: bool = False
 
 
 def since_backup(run: Run) -> Scope:
@@ -53,13 +54,13 @@ def in_history(file: str, first_revision: int, last_revision: int) -> Scope:
     )
 
 
-def search_text(run: Run, search: SearchData) -> str:
+def search_text(run: Run, search: SearchData, is_foreign: bool = False) -> str:
     """Returns the part of a key restore's plan that lists the deletions and writes since the backup."""
     writes = "\nThe WAL has no put or deletion of the selected keys since the backup.\n"
     if search["writes"]:
         writes = writes_text(since_backup(run), search)
     if lists_deletions(run):
-        return deletions_text(run, search) + writes
+        return deletions_text(run, search, is_foreign) + writes
     return writes
 
 
@@ -71,13 +72,13 @@ def lists_deletions(run: Run) -> bool:
     return not revision or run.source.get("is_live") or int(revision) == run.snapshot["snapshot"]["revision"]
 
 
-def deletions_text(run: Run, search: SearchData) -> str:
+def deletions_text(run: Run, search: SearchData, is_foreign: bool = False) -> str:
     """Returns a report of the deletions that a search of the WAL has found, with the commands that undo them."""
     if_none = f"The WAL has no {_subject(run)} since this backup."
     # A key restore lists the backup's own history next.
     if not run.operation.copies_keys:
         if_none += f" {USE_OLDER_BACKUP}"
-    return report(run, since_backup(run), search, if_none)
+    return report(run, since_backup(run)._replace(is_foreign=is_foreign), search, if_none)
 
 
 def report(run: Run, scope: Scope, search: SearchData, if_none: str) -> str:
@@ -112,13 +113,16 @@ def _group_lines(run: Run, scope: Scope, search: SearchData) -> t.Iterator[str]:
     yield ""
     if any(group["namespaces"] for group in groups):
         yield from wrap(PREPARATION)
+    if scope.is_foreign:
+        yield from wrap(FOREIGN_BACKUP)
     yield "To copy a group's keys into the running cluster and keep all later writes:"
     for number, group in enumerate(groups, 1):
         yield f"    # {number}"
         for note in _group_caveats(scope, group, groups):
             yield from wrap(note, "    # ", "    # ")
         if group["until"] is not None:
-            variables = {"accept": _accepted_codes(group["patterns"]), scope.variable: group["until"]}
+            accepted = ",".join(accepted_codes(group["patterns"], (), scope.is_foreign))
+            variables = {"accept": accepted, scope.variable: group["until"]}
             yield f"    {restore_command(run, scope.source, group['patterns'], variables)}"
 
 
@@ -141,7 +145,7 @@ def _group_caveats(scope: Scope, group: DeletionData, groups: t.Sequence[Deletio
     if scope.compacted and group["until"] < min(scope.compacted + NEAR, group["last_index"] - 1):
         yield "The history begins just before this series. Any keys that it had deleted by then need a backup."
     if group["pending"]["count"]:
-        accepted = _accepted_codes(group["patterns"], [KEYS_DIFFER])
+        accepted = ",".join(accepted_codes(group["patterns"], [KEYS_DIFFER], scope.is_foreign))
         yield (
             f"Marked for deletion, and waiting for finalizers: {describe_key_count(group['pending'])}. To rescue such "
             f"objects, add -e etcd_cluster_accept={accepted}. If the deletion goes on, list it again when it is done."
@@ -188,10 +192,3 @@ def writes_text(scope: Scope, search: SearchData) -> str:
         *wrap(f"For the state before one, set {PREFIX}{scope.variable} to its {scope.unit} minus 1."),
     ]
     return "\n".join(["", *lines, ""])
-
-
-def _accepted_codes(patterns: t.Sequence[str], accepted: t.Sequence[str] = ()) -> str:
-    """Returns etcd_cluster_accept for the command that restores a group of deletions with these patterns."""
-    # A group may include keys that did not exist when it began.
-    is_list = sum(not pattern.startswith(EXCEPT) for pattern in patterns) > 1
-    return ",".join([*accepted, UNMATCHED_PATTERN] if is_list else accepted)

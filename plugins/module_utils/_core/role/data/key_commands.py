@@ -9,11 +9,17 @@ import shlex
 import typing as t
 
 from ...keys.patterns import EXCEPT, as_variable
-from ...keys.restore import count_writes, describe_key_count
+from ...keys.restore import count_writes
 from ...options.command_line import extra_variable
 from ...output.lines import wrap
-from ...records.keys import ConflictData, LostPutsData, Outcomes
+from ...records.keys import ConflictData, Outcomes
+from ...refusals.refusal import OTHER_CLUSTER_BACKUP, UNMATCHED_PATTERN
 from ..run.state import Run
+
+FOREIGN_BACKUP = (
+    f"That backup is of another cluster or history than the running one. With {OTHER_CLUSTER_BACKUP}, you confirm that "
+    "its keys belong here."
+)
 
 
 def source_file(run: Run) -> str:
@@ -40,6 +46,17 @@ def restore_command(
     return shlex.join(["ansible-playbook", *arguments])
 
 
+def accepted_codes(patterns: t.Sequence[str], accepted: t.Sequence[str], is_foreign: bool) -> list[str]:
+    """Returns the `accepted` codes, and those that a command needs to restore the patterns from another state."""
+    codes = list(accepted)
+    if is_foreign:
+        codes.append(OTHER_CLUSTER_BACKUP)
+    # That state may have no key for one of several patterns.
+    if sum(not pattern.startswith(EXCEPT) for pattern in patterns) > 1:
+        codes.append(UNMATCHED_PATTERN)
+    return list(dict.fromkeys(codes))
+
+
 def omitted_lines(run: Run) -> list[str]:
     """Returns a note on the arguments of this run that the printed commands lack, if any."""
     omitted = ", ".join(run.options["command_line"]["omitted"])
@@ -61,18 +78,6 @@ def with_identity_text(run: Run) -> str:
         arguments.append("--check")
     command = restore_command(run, options["restore_from"], options.get("restore_keys", []), variables, *arguments)
     return command_paragraph(run, "To read the saved history instead, with the private key in FILE:", command)
-
-
-def later_puts_text(run: Run, lost: LostPutsData) -> str:
-    """Returns the command that repeats this run with the puts since the backup, and what even that leaves out."""
-    options = run.options
-    variables = {"restore_until": lost["until"], "accept": ",".join(options["accept"])}
-    command = restore_command(run, options["restore_from"], options["restore_keys"], variables)
-    note = "Keys that were deleted before that entry do not return."
-    if lost["left"]["count"]:
-        note += f" The command lacks the last put to {describe_key_count(lost['left'])}. Restore such keys first."
-    notes = wrap(f"{note} Without a target, --check lists each deletion with its command.")
-    return command_paragraph(run, "To restore the keys as they were just before their deletion:", command, notes)
 
 
 def without_conflicts_text(run: Run, conflicts: t.Sequence[ConflictData], outcomes: Outcomes) -> str:

@@ -71,7 +71,7 @@ def plan_text(run: Run) -> str:
     return f"+ Save a snapshot with the history of the keys in {directory(run)}, {manner}.\n"
 
 
-def history_text(run: Run, file: str, history: KeyHistoryData) -> str:
+def history_text(run: Run, file: str, history: KeyHistoryData, is_foreign: bool = False) -> str:
     """Returns how far back the history of the snapshot `file` reaches, and its deletions and selected writes."""
     reach = f"revision {history['first_revision']}, when the cluster was created"
     if history["first_revision"] > 1:
@@ -82,6 +82,7 @@ def history_text(run: Run, file: str, history: KeyHistoryData) -> str:
         ["", *wrap(f"The history in {file} reaches from {reach}, to revision {history['last_revision']}.")]
     )
     scope = deletions.in_history(file, history["first_revision"], history["last_revision"])
+    scope = scope._replace(is_foreign=is_foreign)
     text += "\n" + deletions.report(run, scope, history, f"It has no such deletion. {deletions.USE_OLDER_BACKUP}")
     if history["writes"]:
         text += deletions.writes_text(scope, history)

@@ -10,11 +10,10 @@ import typing as t
 from ...keys import restore as keys
 from ...keys.kubernetes import collector
 from ...keys.kubernetes.conflicts import conflicts_text
-from ...keys.later_puts import MAX_KEYS
 from ...keys.patterns import patterns_text
 from ...keys.restore import SHOWN_NAMES, count_text, describe_key_count, first_names
 from ...output.lines import wrap
-from ...records.keys import ConflictData, LostPutsData, Outcomes
+from ...records.keys import ConflictData, Outcomes
 from ...records.snapshots import HostFile
 from ...refusals import refusal as codes
 from ...refusals.failure import VERIFICATION_FAILED, Failure
@@ -23,6 +22,8 @@ from ..run.group import can_connect, query_host
 from ..run.reachability import connected_hosts
 from ..run.state import Run
 from . import key_history
+from .later_sources import successors
+from .later_states import backup_state
 
 WITHOUT_LIST = "Without a WAL, you can still copy keys from the backup itself: set\netcd_cluster_restore_keys.\n"
 RESERVATION_WAIT = (
@@ -36,6 +37,7 @@ _PLANNED = {
     keys.REASSIGNED: "! Keep {}, now allocated to another object:",
     keys.TAKEN_OVER: "! Keep {}, now held with another lease:",
     keys.LEASE_GONE: "! Skip {} whose lease no longer exists:",
+    keys.RELEASED: "! Skip {} with a lease and a deletion of its own, such as a released lock:",
 }
 
 
@@ -48,27 +50,12 @@ def check_same_selection(run: Run) -> t.Iterator[Refusal]:
         yield Refusal(codes.INVALID_VARIABLE, message, "Set it as an extra variable, or for the whole group.")
 
 
-def check_later_puts(run: Run, lost: LostPutsData) -> t.Iterator[Refusal]:
-    """Refuses to restore the backup's state of keys that were put again, unless the user has named a state."""
-    if run.options["restore_until"] or run.options["restore_revision"]:
-        return
-    cause = f"more than {MAX_KEYS} selected keys, and may then have deleted some of them"
-    if lost["keys"]["count"]:
-        bound = "at least " if lost["may_have_more"] else ""
-        cause = f"and then deleted {bound}{describe_key_count(lost['keys'])}"
-    accepted = ",".join([*run.options["accept"], codes.LATER_WRITES_EXIST])
-    yield Refusal(
-        codes.LATER_WRITES_EXIST,
-        f"since the backup, clients have put {cause}. Such a key would return with an old value, or not at all",
-        f"To keep those puts, run the command above. To lose them instead, add -e etcd_cluster_accept={accepted}.",
-    )
-
-
 def source_of(run: Run, has_other_history: bool) -> keys.SourceBackup:
     """Returns the cluster, members and revision of the snapshot from which keys are copied."""
     snapshot = run.snapshot["snapshot"]
     member_ids = [member["id"] for member in snapshot["members"] or ()]
-    return keys.SourceBackup(snapshot["cluster_id"], member_ids, snapshot["revision"], has_other_history)
+    replaced_by = successors(run, backup_state(run))
+    return keys.SourceBackup(snapshot["cluster_id"], member_ids, snapshot["revision"], has_other_history, replaced_by)
 
 
 def writing_host(run: Run, source: HostFile | None) -> str:
@@ -131,7 +118,8 @@ def check_any_restored(run: Run, planned: Outcomes) -> t.Iterator[Refusal]:
     """Refuses a plan after which no selected key would have the value of the source."""
     notes = " ".join(_unrestored_notes(run, planned))
     if notes and not keys.has_writes(planned) and keys.SAME not in planned:
-        code = codes.NO_KEYS_SELECTED if set(planned) <= {keys.LEASE_GONE, keys.TAKEN_OVER} else codes.KEYS_DIFFER
+        has_only_leased = set(planned) <= {keys.LEASE_GONE, keys.RELEASED, keys.TAKEN_OVER}
+        code = codes.NO_KEYS_SELECTED if has_only_leased else codes.KEYS_DIFFER
         yield Refusal(code, "none of the selected keys would be restored", notes)
 
 
@@ -157,6 +145,12 @@ def _unrestored_notes(run: Run, planned: Outcomes) -> t.Iterator[str]:
     if keys.LEASE_GONE in planned:
         without_lease = describe_key_count(planned[keys.LEASE_GONE])
         yield f"The lease is gone for {without_lease}. Its client must write such a key again."
+    if keys.RELEASED in planned:
+        yield (
+            f"Left out {describe_key_count(planned[keys.RELEASED])} with a lease and a deletion of its own, because a "
+            "released lock would block every client. To restore such a key, name it without * in "
+            "etcd_cluster_restore_keys."
+        )
 
 
 def written_notes(run: Run) -> t.Iterator[str]:

@@ -479,3 +479,20 @@ def test_an_object_below_another_prefix_needs_its_namespace(tmp_path, store, bac
     save(backup, {NAMESPACE: built_in("n"), prefix + b"routes/shop/web": built_in("r")})
     store.put(NAMESPACE, built_in("n", is_marked=True))
     assert restore(tmp_path, patterns=["*/shop/*"]) == "deletion_in_progress"
+
+
+def test_a_second_plan_leaves_out_the_released_keys(tmp_path, store):
+    leased = plan(tmp_path, patterns=["*"])["leased"]
+    assert leased == [b"/lock/held".hex()]
+    planned = plan(tmp_path, path="", released=leased)
+    assert (planned["outcomes"]["released"]["names"], planned["leased"]) == (["/lock/held"], [])
+    assert write(tmp_path).ok
+    assert store.values == RESTORED
+
+
+@pytest.mark.usefixtures("store")
+def test_a_kubernetes_event_is_no_lock(tmp_path, backup):
+    event = put_record(2, b"/registry/events/shop/web", ENCRYPTED, LIVE_LEASE)
+    backup.write_bytes(DatabaseTree({"key": [event], "meta": []}).content)
+    planned = plan(tmp_path, patterns=["*"])
+    assert (list(planned["outcomes"]), planned["leased"]) == (["create"], [])

@@ -3,7 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The description, search and replay of a WAL. The member has four entries, and the backup two."""
 
+import json
 import shutil
+import stat
 from pathlib import Path
 
 import pytest
@@ -295,3 +297,25 @@ def test_search_finds_who_held_the_lease_during_later_deletions(tmp_path, monkey
 
     monkeypatch.setattr(key_search, "WriteReader", reader)
     assert search(tmp_path, source_entry=source_entry)["found"]["collectors"] == collectors
+
+
+def save_writes(root, **options):
+    usual = {"patterns": ["*"], "start": 2, "committed": 4, "staging": staging_in(root)}
+    return call_function(member_replay_search.save_writes, log=log_source(root / "data"), **{**usual, **options})
+
+
+@pytest.mark.parametrize(
+    ("options", "entries"),
+    [({}, [3, 4]), ({"committed": 3}, [3]), ({"start": None}, [1, 2, 3, 4]), ({"patterns": ["other"]}, [])],
+)
+def test_the_writes_to_the_selected_keys_are_saved_privately(tmp_path, options, entries):
+    size = save_writes(tmp_path, **options)["staged_size"]
+    saved = staging_in(tmp_path)
+    assert [json.loads(line)[0] for line in saved.read_text().splitlines()] == entries
+    assert (saved.stat().st_size, stat.S_IMODE(saved.stat().st_mode)) == (size, 0o600)
+
+
+@pytest.mark.parametrize(("start", "refusal"), [(2, "wal_incomplete"), (None, None)])
+def test_only_the_writes_after_an_entry_must_be_complete(tmp_path, start, refusal):
+    shutil.rmtree(tmp_path / "data/member/wal")
+    assert save_writes(tmp_path, start=start).refusal == refusal

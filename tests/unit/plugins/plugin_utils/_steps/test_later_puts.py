@@ -1,40 +1,58 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A key restore from Monday's backup, to which no WAL reaches back. It has the key `k` with the value `b`."""
+"""A key restore from Monday's backup, which has the key `k` with the value `b`. Usually no WAL reaches it."""
 
+import binascii
 import shlex
 import shutil
 import tempfile
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.writes import Write
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.catalog import build_listing
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import append_checksum
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import snapshot_data
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.sources import save_write
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
-from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import later_puts
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import key_history, later_puts
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.age_keys import new_key
-from tests.support.module_results import error
+from tests.support.module_results import EMPTY_HISTORY, error
 from tests.support.recorder import Recorder
 from tests.support.stored_history import StoredHistory
-from tests.unit.plugins.module_utils._core.role.data.test_deletions import commands_in
+from tests.unit.plugins.module_utils._core.role.data.test_deletions import DELETION, commands_in
 from tests.unit.plugins.module_utils._core.role.data.test_key_restore import outcomes
 from tests.unit.plugins.module_utils._core.role.runs import Run
-from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import ScriptedBucket, damage
+from tests.unit.plugins.module_utils._operations.archive import scripted_host
+from tests.unit.plugins.module_utils._operations.archive.scripted_bucket import ScriptedBucket, damage, restored_from
 from tests.unit.plugins.module_utils._operations.archive.test_known_states import deny_listing
 from tests.unit.plugins.plugin_utils._steps.host_backups import described
 from tests.unit.plugins.plugin_utils._steps.states import with_logs, with_state
 from tests.unit.plugins.plugin_utils._steps.test_replay import GAP
-from tests.unit.plugins.plugin_utils._steps.test_restore_keys import LOST
 
 REFUSED = "later_writes_exist"
+FOREIGN = "other_cluster_backup"
+WITH_DELETION = {"found": {"has_deletion_after_put": True}}
+
+
+def put(entry, key="k", value="later", lease=0):
+    return Write(entry, "", key.encode(), is_put=True, checksum=binascii.crc32(value.encode()), lease=lease)
+
+
+def delete(entry, key="k", range_end=""):
+    return Write(entry, "", key.encode(), range_end.encode())
 
 
 class Week:
-    """The controller has the files in `bucket`, and h2 those in `on_host`. `live` is the running cluster."""
+    """The controller has the files in `bucket`, and h2 those in `on_host`. `live` is the running cluster.
+
+    `wal` has the writes in its WAL, and `origin` the record of its restore.
+    """
 
     def __init__(self, folder, monkeypatch, **settings):
         self.bucket = ScriptedBucket(folder, monkeypatch, **settings)
@@ -42,6 +60,8 @@ class Week:
         self.live = StoredHistory()
         self.live.revision = 50
         self.live.put("other")
+        self.wal = []
+        self.origin = ""
         self.saved = folder / "live.db"
         self.on_host = folder / "host"
         self.on_host.mkdir()
@@ -61,11 +81,12 @@ class Week:
         return self.on_host / backup.name
 
     def plan(self, searches=(GAP,), cluster_id="2", answers=(), **options):
-        run = Run("restore_keys", restore_from=str(self.monday), restore_keys=["k"], **options)
+        run = Run("restore_keys", **{"restore_from": str(self.monday), "restore_keys": ["k"], **options})
         with_logs(run, cluster_id=cluster_id)
-        with_state(run, "h1", "database", 20, 60, cluster_id)
+        with_state(run, "h1", "database", 20, 60, cluster_id, origin_text=self.origin)
         answers = {
             "member_replay_search search": list(searches),
+            "member_replay_search save_writes": self._save_writes,
             "member_backups list_backups": self._list,
             "member_backups describe": lambda call: described(self._file(call)),
             "transfers stage_for_fetch": lambda call: {"staged_file": str(self._file(call))},
@@ -89,6 +110,14 @@ class Week:
         backups = [{**backup, "path": f"/host/{Path(backup['path']).name}"} for backup in listing["backups"]]
         return {**listing, "backups": backups}
 
+    def _save_writes(self, call):
+        path = self.saved.with_name("writes")
+        with path.open("wb") as file:
+            for write in self.wal:
+                if write.entry > (call.args["start"] or 0):
+                    save_write(file, write)
+        return {"staged_file": str(path)}
+
     def _save(self, _call):
         file = self.live.save(self.saved)
         append_checksum(file)
@@ -110,12 +139,167 @@ def temporary(tmp_path, monkeypatch):
     return directory
 
 
-def printed(step):
-    """Returns the variables of the command that a refusal has printed."""
-    assert (step.outcome, step.result["changed"], step.all("member_keys plan")) == (REFUSED, False, [])
-    (command,) = commands_in(step.shown[-1])
+def variables_in(command):
     pairs = (word.partition("etcd_cluster_")[2].partition("=") for word in shlex.split(command))
-    return {name: value for name, _sign, value in pairs if name}
+    return {name: value for name, sign, value in pairs if sign}
+
+
+def all_printed(step):
+    """Returns the variables of each command that a refusal has printed."""
+    assert (step.outcome, step.result["changed"], step.all("member_keys plan")) == (REFUSED, False, [])
+    return list(map(variables_in, commands_in(step.shown[-1])))
+
+
+def printed(step):
+    (variables,) = all_printed(step)
+    return variables
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_the_command_replays_the_wal_up_to_the_deletion(week, check_mode):
+    week.wal = [put(5), delete(15)]
+    step = week.plan([WITH_DELETION], check_mode=check_mode, accept=["keys_differ"])
+    expected = {"restore_from": str(week.monday), "restore_until": "14", "accept": "keys_differ", "restore_keys": "k"}
+    assert (printed(step), step.all("member_keys save"), step.all("member_backups")) == (expected, [], [])
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ({"restore_until": "14", "check_mode": True}, ("ok", 0)),
+        ({"restore_revision": "3"}, ("ok", 0)),
+        ({"accept": [REFUSED]}, ("ok", 1)),
+        ({"accept": all_codes_but(REFUSED)}, (REFUSED, 0)),
+    ],
+)
+def test_only_a_named_state_or_consent_leaves_later_puts_out(week, options, expected):
+    week.wal = [put(5), delete(15)]
+    step = week.plan([WITH_DELETION], **options)
+    assert (step.outcome, len(step.warnings)) == expected
+
+
+def test_a_put_whose_lease_was_revoked_is_no_refusal(week):
+    week.wal = [put(5, lease=7), delete(15, "k", "l"), Write(16, "", b"", lease=7)]
+    assert week.plan([WITH_DELETION]).outcome == "ok"
+
+
+def test_the_puts_that_the_command_lacks_are_named(week):
+    week.wal = [put(5, "k/left"), delete(6, "k/left"), put(7), delete(15)]
+    step = week.plan([WITH_DELETION], restore_keys=["k*"])
+    assert (printed(step)["restore_until"], "k/left" in step.shown[-1]) == ("14", True)
+
+
+def test_a_second_command_adds_the_keys_that_only_the_backup_has_and_overwrites_none(week):
+    week.wal = [delete(5), put(10, "k/job"), delete(15, "k/job")]
+    later, rest = all_printed(week.plan([WITH_DELETION], restore_keys=["k*"], accept=["keys_differ"]))
+    assert (later["restore_until"], later["accept"]) == ("14", "keys_differ")
+    assert rest == {"restore_from": str(week.monday), "restore_revision": "3", "restore_keys": "k*"}
+
+
+def test_the_commands_accept_a_pattern_that_their_state_lacks(week):
+    week.wal = [delete(5), put(10, "job"), delete(15, "job")]
+    commands = all_printed(week.plan([WITH_DELETION], restore_keys=["k", "job"]))
+    assert [variables["accept"] for variables in commands] == ["unmatched_pattern"] * 2
+
+
+def test_a_mistyped_pattern_is_refused_before_a_command_accepts_it(week):
+    week.wal = [put(5), delete(15)]
+    step = week.plan([WITH_DELETION], restore_keys=["k", "mistyped"], accept=["keys_differ"])
+    assert (step.outcome, commands_in("".join(step.shown))) == ("unmatched_pattern", [])
+    assert "etcd_cluster_accept=keys_differ,unmatched_pattern" in step.result["msg"]
+
+
+def test_a_command_for_kubernetes_objects_says_what_must_precede_it(week):
+    week.wal = [put(5), delete(15)]
+    found = {**WITH_DELETION["found"], "deletions": [{**DELETION, "namespaces": ["shop"]}]}
+    assert "kube-controller-manager" in week.plan([{"found": found}]).shown[-1]
+
+
+@pytest.mark.parametrize(
+    ("origin", "successors"),
+    [("", []), (restored_from({"2": 20}, "9"), ["9"]), (restored_from({"2": 1}, "9"), [])],
+    ids=["other cluster", "replaced", "copy"],
+)
+def test_only_the_cluster_that_has_replaced_the_backup_needs_no_consent(week, origin, successors):
+    week.origin = origin
+    assert week.plan(cluster_id="9").args("member_keys plan")["source"]["successors"] == successors
+    week.back_up("c")
+    step = week.plan(cluster_id="9")
+    assert printed(step).get("accept") == (None if successors else FOREIGN)
+    assert f"accept={'' if successors else f'{FOREIGN},'}{REFUSED}" in step.result["msg"]
+
+
+@pytest.mark.parametrize(("cluster_id", "accept"), [("2", None), ("9", FOREIGN)])
+def test_a_listed_deletion_in_a_foreign_backup_has_the_consent(week, monkeypatch, cluster_id, accept):
+    monkeypatch.setattr(key_history, "search_history", lambda *_arguments: {**EMPTY_HISTORY, "deletions": [DELETION]})
+    (command,) = commands_in("".join(week.plan(cluster_id=cluster_id, check_mode=True).shown))
+    assert variables_in(command).get("accept") == accept
+
+
+def test_a_command_says_that_its_backup_is_of_the_successor(week):
+    week.origin = restored_from({"2": 20}, "7")
+    later = week.bucket.add_backup("abc", "n1", origin=week.origin)
+    step = week.plan(cluster_id="7", name="main")
+    assert (printed(step)["restore_from"], "has replaced" in step.shown[-1]) == (str(later), True)
+
+
+def test_a_backup_of_another_history_with_the_same_id_is_no_source(week):
+    week.bucket.add_backup("wxyz", "n1", first_member=1, cluster_id="2")
+    assert week.plan().outcome == "ok"
+
+
+def test_a_command_for_a_history_that_the_cluster_has_abandoned_has_the_consent(week):
+    week.back_up("c")
+    step = week.plan([GAP, GAP, GAP, {"difference": "another term"}])
+    assert (printed(step)["accept"], FOREIGN in step.shown[-1].replace(f"={FOREIGN}", "")) == (FOREIGN, True)
+
+
+def released(week, searches=(GAP,), **options):
+    """Returns the keys that the last plan leaves out, if the first one would create `k` with a lease."""
+    answers = {"member_keys plan": {"outcomes": outcomes(create=1), "leased": [b"k".hex()]}}
+    step = week.plan(searches, answers=answers, **options)
+    assert step.outcome == "ok"
+    return [bytes.fromhex(key).decode() for key in step.all("member_keys plan")[-1].args.get("released", ())]
+
+
+@pytest.mark.parametrize("searches", [[{}], [GAP]], ids=["continues the backup", "begins later"])
+@pytest.mark.parametrize("options", [{}, {"restore_until": "14"}, {"restore_revision": "3"}, {"accept": [REFUSED]}])
+@pytest.mark.parametrize(("range_end", "expected"), [("", ["k"]), ("l", [])])
+def test_the_wal_shows_a_release(week, searches, options, range_end, expected):
+    week.wal = [delete(15, "k", range_end)]
+    assert released(week, searches, restore_keys=["k*"], **options) == expected
+
+
+def test_a_key_that_is_named_exactly_returns(week):
+    week.wal = [delete(15)]
+    assert released(week, [{}]) == []
+
+
+def test_the_wal_before_the_backup_shows_a_release_after_the_revision(week):
+    week.wal = [delete(2)]
+    assert released(week, [{}], restore_keys=["k*"], restore_revision="2") == ["k"]
+
+
+def test_an_increment_shows_a_release(week, monkeypatch):
+    request = encode("InternalRaftRequest", {"delete_range": encode("DeleteRangeRequest", {"key": b"k"})})
+    monkeypatch.setattr(scripted_host, "request", lambda _value: request)
+    week.bucket.save("c", "n1")
+    assert released(week, restore_keys=["k*"], restore_revision="3") == ["k"]
+
+
+def test_the_history_of_the_cluster_shows_a_release(week):
+    week.live.put("k", lease=7)
+    week.live.delete("k")
+    assert released(week, restore_keys=["k*"]) == ["k"]
+
+
+def test_the_history_of_the_backup_shows_a_release_after_the_revision(week, tmp_path):
+    history = StoredHistory()
+    history.put("k", lease=7)
+    history.delete("k")
+    week.monday = history.save(tmp_path / "saved.db")
+    append_checksum(week.monday)
+    assert released(week, restore_keys=["k*"], restore_revision="2") == ["k"]
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
@@ -228,7 +412,8 @@ def test_a_damaged_increment_is_evidence(week):
 
 def test_the_wal_is_searched_from_a_later_backup(week):
     tuesday = week.back_up("b")
-    variables = printed(week.plan([GAP, GAP, GAP, {"found": {"lost_puts": LOST}}]))
+    week.wal = [put(10), delete(15)]
+    variables = printed(week.plan([GAP, GAP, GAP, WITH_DELETION]))
     assert (variables["restore_from"], variables["restore_until"]) == (str(tuesday), "14")
 
 

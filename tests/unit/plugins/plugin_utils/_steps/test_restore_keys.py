@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import protecti
 
 from tests.support.accepted_codes import all_codes_but
 from tests.support.module_results import PLANNED_WRITES, REPLAYED, error, refused
-from tests.unit.plugins.module_utils._core.role.data.test_deletions import NO_KEYS, commands_in
+from tests.unit.plugins.module_utils._core.role.data.test_deletions import commands_in
 from tests.unit.plugins.module_utils._core.role.data.test_key_restore import outcomes
 from tests.unit.plugins.module_utils._core.role.instances import POD, instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
@@ -285,65 +285,6 @@ def test_owned_objects_need_another_collector_than_that_of_their_deletion(holder
     )
     assert (step.outcome, len(step.warnings)) == expected
     assert (SEARCH in step.labels) == (collectors is not None)
-
-
-LOST = {"keys": {"count": 1, "names": ["/sample/a"]}, "may_have_more": False, "until": 14, "left": NO_KEYS}
-
-
-def plan_with_lost_puts(lost=LOST, **options):
-    return play(
-        "restore_keys.plan",
-        selecting("h3", **options).context(),
-        member_keys={"outcomes": outcomes(create=1)},
-        **serving(),
-        **{SEARCH: {"found": {"lost_puts": lost}}},
-    )
-
-
-@pytest.mark.parametrize("check_mode", [False, True])
-def test_later_puts_are_refused_with_the_command_that_keeps_them(check_mode):
-    step = plan_with_lost_puts(check_mode=check_mode, accept=["keys_differ"])
-    (command,) = commands_in(step.shown[-1])
-    assert (step.outcome, step.result["changed"]) == ("later_writes_exist", False)
-    assert {"member_keys plan", APPLY}.isdisjoint(step.labels)
-    assert "deleted 1 key (/sample/a)" in step.result["msg"]
-    assert "etcd_cluster_accept=keys_differ,later_writes_exist" in step.result["msg"]
-    assert shlex.split(command)[-7::2] == [
-        f"etcd_cluster_restore_from={ON_HOST}",
-        "etcd_cluster_restore_until=14",
-        "etcd_cluster_accept=keys_differ",
-        "etcd_cluster_restore_keys=/sample/*",
-    ]
-
-
-@pytest.mark.parametrize(
-    ("options", "expected"),
-    [
-        ({"restore_until": "14", "check_mode": True}, ("ok", 0)),
-        ({"restore_revision": "3"}, ("ok", 0)),
-        ({"accept": ["later_writes_exist"]}, ("ok", 1)),
-        ({"accept": all_codes_but("later_writes_exist")}, ("later_writes_exist", 0)),
-    ],
-)
-def test_only_a_named_state_or_consent_leaves_later_puts_out(options, expected):
-    step = plan_with_lost_puts(**options)
-    assert (step.outcome, len(step.warnings)) == expected
-
-
-def test_the_puts_that_the_command_lacks_are_named():
-    step = plan_with_lost_puts({**LOST, "left": {"count": 1, "names": ["/sample/left"]}})
-    assert "/sample/left" in step.shown[-1]
-
-
-@pytest.mark.parametrize("accept", [[], ["unmatched_pattern"]])
-def test_the_command_for_later_puts_accepts_a_pattern_without_keys_only_if_the_user_does(accept):
-    (command,) = commands_in(plan_with_lost_puts(restore_keys=["/sample/*", "/mistyped/*"], accept=accept).shown[-1])
-    assert ("etcd_cluster_accept=unmatched_pattern" in shlex.split(command)) == bool(accept)
-
-
-@pytest.mark.parametrize(("keys", "words"), [(LOST["keys"], "at least 1 key"), (NO_KEYS, "more than 10000")])
-def test_a_search_that_has_not_followed_all_keys_says_so(keys, words):
-    assert words in plan_with_lost_puts({**LOST, "keys": keys, "may_have_more": True}).result["msg"]
 
 
 CONFLICT = {"value": "node port 30080", "restored": "/a/old", "holder": "/a/new", "patterns": ["/a/old"]}

@@ -60,13 +60,15 @@ def test_a_key_without_a_lease_may_overwrite_one_that_has_got_a_lease():
         ({"cluster_id": None}, False),
         ({"cluster_id": None, "member_ids": [hex_id(2)]}, True),
         ({"cluster_id": hex_id(8)}, True),
+        ({"cluster_id": hex_id(8), "successors": [hex_id(7)]}, False),
+        ({"cluster_id": hex_id(8), "successors": [hex_id(9)]}, True),
         ({"revision": 51}, True),
         ({"has_other_history": True}, True),
     ],
     ids=str,
 )
 def test_each_sign_of_another_cluster_needs_consent(fields, is_refused):
-    refusal = restore.check_source(OWN._replace(**fields), CLUSTER)
+    refusal = restore.check_source(OWN._replace(**fields), CLUSTER, ())
     assert bool(refusal) == is_refused
     assert not refusal or refusal.is_accepted(["other_cluster_backup"])
 

@@ -133,7 +133,6 @@ BUILT = {
     keys.HiddenData,
     keys.KeyCount,
     keys.KeyHistoryData,
-    keys.LostPutsData,
     keys.OwnedData,
     keys.SearchData,
     keys.WriteData,

@@ -4,6 +4,8 @@
 """The arguments of a search in the WAL and of a key restore."""
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.writes import Write
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.sources import save_write
 
 from tests.support.module_results import PLANNED_WRITES, REPLAYED, STAGING
 from tests.unit.plugins.module_utils._core.role.data.test_key_restore import outcomes
@@ -19,6 +21,7 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
     set_options,
     status_query,
 )
+from tests.unit.plugins.plugin_utils._steps.host_backups import serving
 from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SHA256, SNAPSHOT, with_backup, with_logs
 from tests.unit.plugins.plugin_utils._steps.test_key_history import sending
 from tests.unit.plugins.plugin_utils._steps.test_replay import APPLY, SEARCH, STORED
@@ -116,7 +119,13 @@ def test_keys_are_planned_with_the_credentials_and_the_quota_of_the_writing_host
         **WAITING,
         **source,
         "staging": STAGING,
-        "source": {"cluster_id": "c1", "member_ids": ["a1"], "revision": 4, "has_other_history": False},
+        "source": {
+            "cluster_id": "c1",
+            "member_ids": ["a1"],
+            "revision": 4,
+            "has_other_history": False,
+            "successors": [],
+        },
         "quota": 123456789,
     }
 
@@ -135,3 +144,28 @@ def test_writes_are_limited_to_the_values_in_the_backup_of_this_run(takes_backup
         "managers": {"2f": "cp1"},
         "wait_timeout": 91,
     }
+
+
+def test_released_keys_are_read_from_the_wal_and_left_out_of_the_kept_plan(tmp_path):
+    writes = tmp_path / "writes"
+    with writes.open("wb") as file:
+        save_write(file, Write(15, "", b"/sample/c"))
+    leased = [b"/sample/c".hex()]
+    answers = {
+        **serving(),
+        "member_keys plan": {"leased": leased, "managers": {"2f": "cp1"}},
+        "member_replay_search save_writes": {"staged_file": str(writes)},
+    }
+    run = with_logs(with_backup(cluster("restore_keys", **SELECTION), "h3"))
+    step = record("restore_keys.plan", run.context("h2"), **answers)
+    assert arguments(step, "member_replay_search save_writes", "h3") == {
+        "log": {**log_of("h3"), "suffix": ""},
+        "patterns": PATTERNS,
+        "start": 8,
+        "committed": 20,
+        "staging": STAGING,
+    }
+    first, second = step.all("member_keys plan")
+    kept = {name: value for name, value in first.args.items() if name not in ("path", "patterns", "sha256")}
+    assert second.host == "h3"
+    assert second.args == {**kept, "staging": PLANNED_WRITES, "managers": {"2f": "cp1"}, "released": leased}
