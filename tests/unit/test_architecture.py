@@ -46,6 +46,7 @@ PURE = {
     "errno",
     "functools",
     "hashlib",
+    "heapq",
     "ipaddress",
     "itertools",
     "json",

@@ -10,7 +10,7 @@ from .step_faults import in_step
 VALUE_FAULTS = (
     in_step("backup", "a backup loses its recipients", 'recipients=options["backup_recipients"]', "recipients=[]"),
     in_step("maintenance", "maintenance always compacts", 'compact=step.run.options["compact"]', "compact=True"),
-    in_step("wal", "a replay reads the wrong WAL", '                "suffix": candidate.log["suffix"],\n', ""),
+    in_step("wal", "a replay reads the wrong WAL", '"suffix": candidate.log["suffix"]', '"suffix": ""'),
     in_step(
         "restore",
         "a restore always resets the root password",

@@ -199,7 +199,8 @@ class LaterWrites:
             entries.groups = searched.found["deletions"]
             if searched.used.uses_wal:
                 add_saved_writes(entries, wal.fetch_writes(step, searched.used, last_index))
-        self._sources[history] = self._sources[entries] = later_sources.describe_backup(step.run, has_other_history)
+        described = later_sources.describe_backup(step.run, has_other_history)
+        self._sources.update({history: described, entries: described})
         is_continued = _is_continued(step, searched, has_other_history)
         self._spans.append(Span(backup, math.inf if is_continued else last_index))
         if is_continued:

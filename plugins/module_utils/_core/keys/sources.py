@@ -143,10 +143,10 @@ class _Keys:
         end = len(self._existing)
         if write.range_end != TO_THE_END:
             end = bisect.bisect_left(self._existing, write.range_end or write.key + b"\0")
-        deleted = self._existing[start:end]
-        del self._existing[start:end]
         # A client also releases a lock that an accident has already deleted.
-        for key in deleted if write.range_end else [write.key]:
+        deleted = self._existing[start:end] if write.range_end else [write.key]
+        del self._existing[start:end]
+        for key in deleted:
             end_of_deletion, replaced = self._replaced.pop(key, (0, Put()))
             put = replaced if write.entry <= end_of_deletion else self.puts.get(key, Put())
             is_own = write.entry > self._since and not (write.range_end or write.is_bulk)

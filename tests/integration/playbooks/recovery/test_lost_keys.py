@@ -1,9 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A key restore leaves a released lock out, and copies the keys that a whole restore has lost."""
+"""A key restore leaves out a released lock, and copies the keys that an accident or a whole restore has lost."""
 
 from __future__ import annotations
+
+import shlex
 
 import pytest
 
@@ -62,6 +64,19 @@ def test_a_released_lock_does_not_return(site):
     run_in_shell(site, undo_commands(listing, "restore_revision")[0])
     assert values(site, "/app/") == expected
     site.shell("n1", "timeout 20 etcdctl.sh lock /app/lock true")
+
+
+def test_the_commands_for_a_put_after_the_accident_also_restore_the_backup(site):
+    write(site, {"/stock/1": "1", "/stock/2": "2"})
+    backup = back_up(site)
+    delete(site, "/stock/")
+    write(site, {"/jobs/1": "3"})
+    delete(site, "/jobs/")
+    arguments = site.arguments("restore_keys", restore_from=backup, restore_keys=["/stock/*", "/jobs/*"])
+    refused = run_in_shell(site, shlex.join(["ansible-playbook", *arguments]), succeeds=False)
+    for command in undo_commands(refused, "restore_from"):
+        run_in_shell(site, command)
+    assert (values(site, "/stock/"), values(site, "/jobs/")) == ({"/stock/1": "1", "/stock/2": "2"}, {"/jobs/1": "3"})
 
 
 def test_the_backup_of_the_replaced_cluster_needs_no_consent(site):

@@ -52,11 +52,11 @@ def test_the_host_of_the_source_writes_if_it_can_connect(arrange, host):
 
 
 def test_the_plan_counts_every_outcome_and_names_the_keys_that_differ():
-    planned = outcomes(create=25, overwrite=1, different=2, lease_gone=3, same=4)
+    planned = outcomes(create=25, overwrite=1, different=2, lease_gone=3, released=5, same=4)
     text = key_restore.plan_text(copying().context(), None, "", planned)
     counts = re.findall(r"^([+~!=]) \w+ (\d+)", text, re.MULTILINE)
-    assert counts == [("+", "25"), ("~", "1"), ("!", "2"), ("!", "3"), ("=", "4")]
-    assert ([text.count(f"/{outcome}/") for outcome in planned], "15 more" in text) == ([10, 1, 2, 3, 0], True)
+    assert counts == [("+", "25"), ("~", "1"), ("!", "2"), ("!", "3"), ("!", "5"), ("=", "4")]
+    assert ([text.count(f"/{outcome}/") for outcome in planned], "15 more" in text) == ([10, 1, 2, 3, 5, 0], True)
 
 
 @pytest.mark.parametrize(("last_index", "words"), [(None, "Monday"), (14, "entry 14")])
@@ -92,6 +92,7 @@ def test_the_plan_and_the_summary_of_written_keys_say_how_far_the_replay_is_veri
     ("stage", "outcome"),
     [
         *(("planned", outcome) for outcome in ("different", "terminating", "reassigned", "taken_over", "lease_gone")),
+        ("planned", "released"),
         *(("written", outcome) for outcome in ("lease_gone", "changed_since_plan", "changed_again")),
     ],
 )
@@ -132,6 +133,7 @@ def test_a_list_ends_with_the_variable_that_it_lacks():
         (outcomes(different=1, lease_gone=1), ["keys_differ"]),
         (outcomes(lease_gone=1), ["no_keys_selected"]),
         (outcomes(taken_over=1), ["no_keys_selected"]),
+        (outcomes(released=1), ["no_keys_selected"]),
     ],
 )
 def test_a_plan_must_leave_a_key_with_the_value_of_the_source(planned, codes):
