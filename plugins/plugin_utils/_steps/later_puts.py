@@ -21,6 +21,7 @@ from ...module_utils._core.records.snapshots import Bundle
 from ...module_utils._core.refusals.refusal import LATER_WRITES_EXIST, Refusal
 from ...module_utils._core.role.data import later_sources, replay
 from ...module_utils._core.role.data.key_commands import accepted_codes
+from ...module_utils._core.role.data.key_history import selected_revision
 from ...module_utils._core.role.data.later_sources import SourceFile, Span
 from ...module_utils._core.role.data.later_states import backup_state, stored_states
 from ...module_utils._formats.spill import SpilledPartitions
@@ -75,7 +76,7 @@ class LaterWrites:
             return
         with refusing_os_errors(step.run.options["restore_from"]):
             present = self._read_sources()
-            backup, *later = self._sources
+            backup, *later = self._ordered_sources()
             lost = [key for key, missing in missing_keys(backup, later, present) if missing.is_lost]
             accept = accepted_codes((), step.run.options["accept"], self.file.is_foreign)
             refusals = [later_sources.lost_refusal(lost, accept)] if lost else []
@@ -91,7 +92,7 @@ class LaterWrites:
         run = self._step.run
         with refusing_os_errors(run.options["restore_from"]):
             self._read_sources()
-            sources = list(self._sources)
+            sources = self._ordered_sources()
             # A history lacks the release of a key that was already deleted, and a WAL may begin after the backup.
             newest = later_sources.newest_log(run)
             is_continued = _is_continued(self._step, self.searched, self.has_other_history)
@@ -112,12 +113,21 @@ class LaterWrites:
     def _show_commands(self, present: Present) -> None:
         """Shows the commands that keep the later puts. They accept an unmatched pattern, so a typo is refused first."""
         run = self._step.run
-        backup, *later = self._sources
+        backup, *later = self._ordered_sources()
         missing = dict(missing_keys(backup, later, present))
         keys = (key for source in self._sources for puts in source.partitions() for key in puts)
         require_accepted(self._step, check_patterns(self._selection.unmatched(keys), run.options["accept"]))
-        state = best_state(later, missing)
+        state = best_state(later, missing, self._foreign_sources())
         self._step.show(later_sources.commands_text(run, self.file, state, self._sources[state.source], missing))
+
+    def _foreign_sources(self) -> set[Source]:
+        return {source for source, file in self._sources.items() if file and file.is_foreign}
+
+    def _ordered_sources(self) -> list[Source]:
+        """Returns the backup's history and the later sources. A history that the cluster has left precedes its own."""
+        backup, *later = self._sources
+        foreign = self._foreign_sources()
+        return [backup, *sorted(later, key=lambda source: source not in foreign)]
 
     def _read_sources(self) -> Present:
         """Reads the sources up to the present, once. Raises OSError."""
@@ -126,7 +136,8 @@ class LaterWrites:
             return self._present
         later: list[KnownState] = []
         with snapshot_files.on_controller(step) as file:
-            history = read_history(file, self._selection, step.run.options["restore_from"])
+            revision = selected_revision(step.run) or self._backup.revision
+            history = read_history(file, self._selection, step.run.options["restore_from"], revision)
             self._add_backup(step, history, self._bundle, self.searched, self.has_other_history)
             if not self._present:
                 later = later_states(self._backup, _all_states(step), name=step.run.options["name"])

@@ -59,10 +59,26 @@ def released_keys(sources: t.Sequence[Source], leased: t.Container[bytes]) -> t.
                 yield key
 
 
-def best_state(sources: t.Sequence[Source], missing: t.Mapping[bytes, Missing]) -> State:
-    """Returns the state with the most of the missing values, among those that have a lost one."""
-    states = [_best_state_of(source, missing) for source in sources]
-    return max(states, key=lambda state: (any(missing[key].is_lost for key in state.keys), len(state.keys)))
+def best_state(
+    sources: t.Sequence[Source], missing: t.Mapping[bytes, Missing], foreign: t.Container[Source] = ()
+) -> State:
+    """Returns the state with the most of the missing values, among those that have a lost one.
+
+    The `foreign` sources, which are of another history than the running cluster, are the last choice.
+    """
+
+    def rank(state: State) -> tuple[bool, bool, int]:
+        return any(missing[key].is_lost for key in state.keys), state.source not in foreign, len(state.keys)
+
+    return max((_best_state_of(source, missing) for source in sources), key=rank)
+
+
+def only_in_backup(state: State, missing: t.Mapping[bytes, Missing]) -> set[bytes]:
+    """Returns the missing keys that the backup has, and of which the state has no value at all."""
+    keys = {key for key in missing if missing[key].is_saved}
+    for puts in state.source.partitions(until=state.position):
+        keys -= {key for key, put in puts.items() if put.exists}
+    return keys
 
 
 def _best_state_of(source: Source, missing: t.Mapping[bytes, Missing]) -> State:

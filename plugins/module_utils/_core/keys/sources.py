@@ -87,8 +87,8 @@ class Source:
         elif not write.range_end and self.selection.matches(write.key):
             self._writes.add(write.key, (next(self._numbers), *write))
 
-    def partitions(self) -> t.Iterator[dict[bytes, Put]]:
-        """Yields the last puts by key, for one partition of the keys at a time."""
+    def partitions(self, until: float = math.inf) -> t.Iterator[dict[bytes, Put]]:
+        """Yields the last puts up to the position `until` by key, for one partition of the keys at a time."""
         bases = self._base.partitions() if self._base else itertools.repeat({})
         for base, writes in zip(bases, self._writes):
             first = self.extent.first
@@ -96,6 +96,8 @@ class Source:
             keys = _Keys(existing, self.extent.since)
             for _number, *fields in heapq.merge(writes, self._ranges):
                 write = Write(*fields)
+                if write.entry > until:
+                    continue
                 if write.is_put:
                     keys.put(write, self._end_of_deletion(write))
                 else:

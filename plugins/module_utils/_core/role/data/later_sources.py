@@ -10,7 +10,7 @@ import typing as t
 from ...backup.later_writes import BACKUP, DATABASE, WAL, KnownState, later_states, loss_step
 from ...backup.point_in_time import Candidate
 from ...keys.kubernetes.collector import PREPARATION
-from ...keys.later_puts import Missing, State
+from ...keys.later_puts import Missing, State, only_in_backup
 from ...keys.restore import describe_keys
 from ...output.lines import wrap
 from ...records.snapshots import ListedBackup
@@ -112,9 +112,8 @@ def commands_text(
 
     `file` is the backup that leads to that state, or None if it is in the cluster's history.
     """
-    lacking = missing.keys() - state.keys
     notes = []
-    left = [key for key in lacking if missing[key].is_lost]
+    left = [key for key in missing.keys() - state.keys if missing[key].is_lost]
     if left:
         notes += wrap(
             f"That state lacks the last put to {describe_keys(left)}. Restore such keys first: with one of them as "
@@ -134,7 +133,7 @@ def commands_text(
         extent = state.source.extent
         command = _command(run, extent.path, {extent.variable: state.position}, run.options["accept"], file.is_foreign)
     text = command_paragraph(run, title, command, notes)
-    only_saved = [key for key in lacking if missing[key].is_saved]
+    only_saved = only_in_backup(state, missing)
     if only_saved:
         text += _rest_text(run, only_saved, backup.is_foreign)
     return text
@@ -146,7 +145,7 @@ def _rest_text(run: Run, keys: t.Collection[bytes], is_foreign: bool) -> str:
     accept = [code for code in run.options["accept"] if code != codes.KEYS_DIFFER]
     target = {"restore_revision": run.snapshot["snapshot"]["revision"]}
     command = _command(run, run.options["restore_from"], target, accept, is_foreign)
-    title = f"The backup also has {describe_keys(keys)}, which that state may lack. To add such keys, then run:"
+    title = f"The backup also has {describe_keys(keys)}, which that state lacks. To add such keys, then run:"
     return command_paragraph(run, "\n".join(wrap(title)), command, wrap(FOREIGN_BACKUP) if is_foreign else ())
 
 

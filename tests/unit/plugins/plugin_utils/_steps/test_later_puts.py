@@ -196,6 +196,19 @@ def test_a_second_command_adds_the_keys_that_only_the_backup_has_and_overwrites_
     assert rest == {"restore_from": str(week.monday), "restore_revision": "3", "restore_keys": "k*"}
 
 
+def test_no_second_command_follows_if_the_state_has_another_value_of_the_key(week):
+    jobs = [put(5, "k/1"), put(6, "k/2"), put(7, value="first"), delete(8, "k/", "k0")]
+    week.wal = [*jobs, put(9, value="second"), delete(10)]
+    assert printed(week.plan([WITH_DELETION], restore_keys=["k*"]))["restore_until"] == "7"
+
+
+def test_the_history_of_the_cluster_precedes_one_that_it_has_abandoned(week):
+    week.back_up("c")
+    week.live.put("k", value=b"own")
+    week.live.delete("k")
+    assert printed(week.plan([GAP, GAP, GAP, {"difference": "another term"}])) == {}
+
+
 def test_the_commands_accept_a_pattern_that_their_state_lacks(week):
     week.wal = [delete(5), put(10, "job"), delete(15, "job")]
     commands = all_printed(week.plan([WITH_DELETION], restore_keys=["k", "job"]))
