@@ -17,7 +17,8 @@ from ...module_utils._core.records.snapshots import ArchiveData, Bundle, HostFil
 from ...module_utils._core.refusals import terms
 from ...module_utils._core.refusals.advice import advise, in_order
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role.data import earlier_restores, later_states, replay
+from ...module_utils._core.role.data import later_states, replay
+from ...module_utils._core.role.data.latest_restore import with_confirmations
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import increments, transfers
 from ...module_utils._functions.member_logs import ArchivedData
@@ -61,12 +62,12 @@ def choose_source(step: Step, bundle: Bundle | None) -> Choice | Refusal:
 def _with_other_sources(run: Run, refusal: Refusal, archive: ArchiveData | None) -> Refusal:
     """Adds the advice to use a file or a member's database with later writes to the refusal of a replay to `end`."""
     result = later_states.end_state(run, archive, None)
-    later = later_states.lacking_states(run, result)
+    later = later_states.lacking_states(run, result, later_states.known_states(run))
     latest = find_latest(result, later, later_states.stored_states(run))
     if latest and latest.until == END:
         if latest.state.restore_from == run.options["restore_from"]:
             return refusal
-        step = latest_step(earlier_restores.with_confirmations(run, latest))
+        step = latest_step(with_confirmations(run, latest))
         return refusal._replace(next_step=in_order(step, refusal.next_step))
     if later and later[0].kind == DATABASE and not run.operation.copies_keys:
         recovery = advise("To keep the later writes in {}, run {}.", later[0].label, terms.RECOVER)

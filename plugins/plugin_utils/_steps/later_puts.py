@@ -11,7 +11,8 @@ import math
 import os
 
 from ...module_utils._core.archive.states import states_of
-from ...module_utils._core.backup.later_writes import BACKUP, DATABASE, INCREMENT, UNLISTED, KnownState, later_states
+from ...module_utils._core.backup.later_writes.rule import later_states
+from ...module_utils._core.backup.later_writes.state import BACKUP, DATABASE, INCREMENT, UNLISTED, KnownState
 from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.keys.later_puts import Present, best_state, missing_keys, released_keys
 from ...module_utils._core.keys.patterns import Selection
@@ -47,6 +48,8 @@ class LaterWrites:
         self._bundle = bundle
         self._choice = choice
         self._backup = backup_state(step.run)
+        self._revision = step.run.snapshot["snapshot"]["revision"]
+        self._raft_index = step.run.snapshot_contents["raft_index"]
         self._selection = Selection(step.run.options.get("restore_keys", ()))
         # Each source with the backup that leads to it, in the order of time. The first is the history in the backup.
         self._sources: dict[Source, SourceFile | None] = {}
@@ -136,7 +139,7 @@ class LaterWrites:
             return self._present
         later: list[KnownState] = []
         with snapshot_files.on_controller(step) as file:
-            revision = selected_revision(step.run) or self._backup.revision
+            revision = selected_revision(step.run) or self._revision
             history = read_history(file, self._selection, step.run.options["restore_from"], revision)
             self._add_backup(step, history, self._bundle, self.searched, self.has_other_history)
             if not self._present:
@@ -145,7 +148,7 @@ class LaterWrites:
                 self._add_file(state, file)
         if not self._present:
             live = snapshot_files.take_snapshot(step, snapshot_files.new_file()).path
-            history = read_history(live, self._selection, since=self._backup.revision)
+            history = read_history(live, self._selection, since=self._revision)
             self._present = Present(history, read_leases(live).__contains__)
             if any(state.kind == DATABASE for state in later) and not self.has_other_history:
                 self._sources[history] = None
@@ -154,7 +157,7 @@ class LaterWrites:
     def _add_file(self, state: KnownState, backup_file: str) -> None:
         """Reads a later backup unless its writes are known, or notes why a file is not read."""
         if state.kind == INCREMENT:
-            self._unread.append((state, "it is damaged or encrypted, or no backup leads to it"))
+            self._unread.append((state, "it cannot be read or decrypted, or no backup leads to it"))
         elif state.kind == UNLISTED:
             self._unread.append((state, "the directory cannot be listed"))
         elif state.kind == BACKUP and not any(span.covers(state) for span in self._spans):
@@ -177,9 +180,9 @@ class LaterWrites:
         with snapshot_files.on_controller(step) as file:
             if state.is_same_cluster(self._backup) and snapshots_differ(backup_file, file):
                 # The cluster was created again with the same ID, so these are no later writes.
-                self._spans.append(Span(state, bundle["archive"]["last_index"] if bundle else state.raft_index))
+                self._spans.append(Span(state, bundle["archive"]["last_index"] if bundle else verified["raft_index"]))
             else:
-                history = read_history(file, self._selection, path, self._backup.revision)
+                history = read_history(file, self._selection, path, self._revision)
                 step.run = step.run.updated(snapshot={**verified, "file": file, "on_host": None})
                 searched = wal.search(step, replay.choose_source(step.run, bundle))
                 self._add_backup(step, history, bundle, searched, _has_other_history(step, bundle, searched))
@@ -197,15 +200,16 @@ class LaterWrites:
     ) -> None:
         """Adds the history in the backup from which `step` restores, and the entries that follow it."""
         backup = backup_state(step.run)
+        start = step.run.snapshot_contents["raft_index"]
         # An older backup is read for its increments.
-        first = max(backup.raft_index, self._backup.raft_index)
-        extent = Extent(history.extent.path, "restore_until", first, self._backup.raft_index)
+        first = max(start, self._raft_index)
+        extent = Extent(history.extent.path, "restore_until", first, self._raft_index)
         entries = Source(self._selection, extent, SpilledPartitions(), history)
-        last_index = backup.raft_index
+        last_index = start
         if bundle and bundle["archive"]["count"]:
             last_index = bundle["archive"]["last_index"]
             file = bundle["file"] or snapshot_files.fetch_file(step, bundle["copies"][0])
-            add_increments(entries, file, backup.raft_index, last_index)
+            add_increments(entries, file, start, last_index)
         if isinstance(searched, wal.Searched):
             entries.groups = searched.found["deletions"]
             if searched.used.uses_wal:

@@ -6,15 +6,19 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ...module_utils._core.backup.later_writes.latest import find_latest
 from ...module_utils._core.backup.later_writes.refusal import later_writes_refusal
 from ...module_utils._core.backup.later_writes.state import KnownState
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role.data import earlier_restores, later_states, restore_source
+from ...module_utils._core.role.data import earlier_restores, later_states, latest_restore, restore_source
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import member_logs
-from ...module_utils._operations.archive.known_states import states_on_controller
+from ...module_utils._operations.archive.known_states import is_unread, states_on_controller, with_decrypted
+from .. import _plaintext
 from .._call import Call
+from .._progress import progress
 from .._step import Result, Step
 from .change import data_paths
 
@@ -38,19 +42,34 @@ def states_in(run: Run, described: Result) -> list[Result]:
     return [state._asdict() for state in states]
 
 
+def can_decrypt(run: Run, known: t.Iterable[KnownState]) -> bool:
+    """Returns whether the run's identity may show more of these states, such as that one is of an earlier cluster."""
+    return bool(run.options.get("backup_identity")) and any(map(is_unread, known))
+
+
+def decrypted(step: Step, known: t.Sequence[KnownState]) -> list[KnownState]:
+    """Returns the states with the content of the controller's encrypted backups."""
+    with progress(lambda: "Comparing the encrypted backups"):
+        return with_decrypted(known, step.identity(), _plaintext.new_directory())
+
+
 def require_complete(step: Step, result: KnownState, restored_cluster_id: str = "") -> None:
     """Refuses a result that lacks writes whose loss is not confirmed, and shows the command for the latest state.
 
     If an earlier run has already restored that result, `restored_cluster_id` is the cluster that it has created.
     """
     run = step.run
-    later = later_states.lacking_states(run, result, is_finished=bool(restored_cluster_id))
+    known = later_states.known_states(run)
+    later = later_states.lacking_states(run, result, known, is_finished=bool(restored_cluster_id))
+    if later and can_decrypt(run, known):
+        known = decrypted(step, known)
+        later = later_states.lacking_states(run, result, known, is_finished=bool(restored_cluster_id))
     if not later:
         return
-    latest = find_latest(result, later, later_states.known_states(run))
+    latest = find_latest(result, later, known)
     if latest and restored_cluster_id:
         latest = latest._replace(again=earlier_restores.again_label(restored_cluster_id))
-    latest = latest and earlier_restores.with_confirmations(run, latest)
+    latest = latest and latest_restore.with_confirmations(run, latest)
     refusal = later_writes_refusal(later, latest, run.options["accept"])
     if latest and not refusal.is_accepted(run.options["accept"]):
         step.show(restore_source.latest_state_text(run, latest))

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._core.backup.later_writes.state import KnownState
 from ...module_utils._core.backup.recovery import START
 from ...module_utils._core.records.cluster import Membership
-from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, QUORUM_ALIVE, Refusal
+from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, LATER_WRITES_EXIST, QUORUM_ALIVE, Refusal
 from ...module_utils._core.role.data import disposal, later_states, restoration
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import conditions, host_prerequisites
@@ -29,8 +30,8 @@ from .._backup import Storage
 from .._call import Call
 from .._play import strategy_problems
 from .._scope import EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
-from .._step import Result, Step
-from . import backup, discard, members, protections, restore_plan
+from .._step import End, Result, Step
+from . import backup, discard, later_writes, members, protections, restore_plan
 from .change import data_paths
 from .cluster import status_call
 from .restore import require_space
@@ -48,6 +49,24 @@ def read_data_dir(step: Step) -> Result:
     return step.call(read_data_dir_call(step.run))
 
 
+def _request_plan(step: Step, known: t.Iterable[KnownState]) -> Result:
+    """Returns the plan of a recovery that loses no write of the known states."""
+    run = step.run
+    call = Call(
+        recovery_plan.plan_recovery,
+        connection=step.connection,
+        hosts=recovery_hosts(run),
+        unreachable=run.lost_hosts,
+        survivor=survivor_name(run),
+        database_only=run.options["recover_database_only"],
+        accept=run.options["accept"],
+        cluster_name=run.options["name"],
+        known_states=[state._asdict() for state in known],
+    )
+    (result,) = step.calls(call)
+    return result
+
+
 @reads(QUERY_HOST)
 def plan_recovery(step: Step, after_stop: bool = False) -> Result:
     """Plans the recovery from a lost quorum, and chooses the survivor whose data is restored.
@@ -55,22 +74,17 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
     With `after_stop`, plans again once the members are stopped, and refuses if the quorum has returned.
     """
     run = step.run
-    options = run.options
     step.require(check_survivor_name(run))
     step.require(strategy_problems(step.task))
-    call = Call(
-        recovery_plan.plan_recovery,
-        connection=step.connection,
-        hosts=recovery_hosts(run),
-        unreachable=run.lost_hosts,
-        survivor=survivor_name(run),
-        database_only=options["recover_database_only"],
-        accept=options["accept"],
-        cluster_name=options["name"],
-        # Once the members are stopped, a refusal would only prolong the outage.
-        known_states=[] if after_stop else [state._asdict() for state in later_states.known_states(run)],
-    )
-    (result,) = step.calls(call)
+    # Once the members are stopped, a refusal would only prolong the outage.
+    known = [] if after_stop else later_states.known_states(run)
+    try:
+        result = _request_plan(step, known)
+    except End as end:
+        is_for_later_writes = (end.result.get("refusal") or {}).get("code") == LATER_WRITES_EXIST
+        if not (is_for_later_writes and later_writes.can_decrypt(run, known)):
+            raise
+        result = _request_plan(step, later_writes.decrypted(step, known))
     recovers = result["action"] == "recover"
     if after_stop and not recovers:
         message = "lost members have returned, and the cluster has quorum again. No data was replaced"

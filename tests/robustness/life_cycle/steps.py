@@ -316,12 +316,12 @@ def backups_of_earlier_clusters(life: Life) -> list[int]:
 
 @step(PLAYBOOK, 1, lambda life: {"backup": backups_of_earlier_clusters(life), **only_if(life.is_calm)})
 def restore_old_keys(life: Life, backup: str) -> None:
-    """Restores keys from a backup that precedes a restore or a recovery, which must work only with consent."""
+    """Restores keys from a backup that precedes a restore or a recovery."""
     source = life.backups[int(backup)]
     variables = {"restore_from": str(source.path), "restore_keys": "/orders/*"}
-    if play(life, "restore", {}, ["other_cluster_backup"], accept="later_writes_exist", **variables).succeeded:
-        life.report([("keys", "a key restore has used another cluster's backup without consent")])
-    play(life, "restore", {}, accept="other_cluster_backup,later_writes_exist", **variables)
+    # A cluster that was deployed again has not replaced the backup's, and needs the consent.
+    if not play(life, "restore", {}, ["other_cluster_backup"], accept="later_writes_exist", **variables).succeeded:
+        play(life, "restore", {}, accept="other_cluster_backup,later_writes_exist", **variables)
     for host, member in life.state.serving(life.ledger.cluster_id).items():
         if missing := source.keys - set(member["keys"]):
             life.report([("keys", f"after a key restore, {host} lacks {len(missing)} keys of the backup")])

@@ -10,7 +10,7 @@ import typing as t
 from ..backup.later_writes.latest import find_latest
 from ..backup.later_writes.refusal import later_writes_refusal
 from ..backup.later_writes.rule import later_states
-from ..backup.later_writes.state import KnownState, with_content
+from ..backup.later_writes.state import KnownState
 from ..backup.point_in_time import END, entry_not_committed
 from ..backup.restore_checks import check_snapshot_version
 from ..records.snapshots import ArchiveData
@@ -84,7 +84,9 @@ def check_complete(
     is_file: t.Callable[[str], bool],
 ) -> tuple[str, ...] | Refusal:
     """Refuses a replay to the end if other files show writes that it lacks. Returns warnings if accepted."""
-    result = with_content(replayed_state(backup, archive), replayed)._replace(put_digests=backup.put_digests)
+    result = replayed_state(backup, archive)._replace(
+        auth_revision=replayed.auth_revision, has_authentication=replayed.has_authentication
+    )
     later = later_states(result, known)
     latest = find_latest(result, later, known)
     # A drill takes only a directory, and already has the identity of its files.

@@ -16,16 +16,12 @@ from .listing import Location
 from .periods import periods_of
 
 
-def furthest_states(
-    history: History, is_on_host: bool = False, damaged: t.Container[str] = ()
-) -> dict[KnownState, str]:
+def furthest_states(history: History, is_on_host: bool = False, damaged: t.Container[str] = ()) -> list[KnownState]:
     """Returns the furthest states that a history's files show, and the furthest that they can restore.
 
-    Each has the path of the backup that it is or continues, or "". `damaged` are the backups that are known to be
-    unusable.
+    `damaged` are the backups that are known to be unusable.
     """
-    backup_of = dict(states_of(history, damaged))
-    states = list(backup_of)
+    states = [state._replace(restore_from="") if state.path in damaged else state for state in states_of(history)]
     backups = [state for state in states if state.kind == BACKUP]
     increments = [state for state in states if state.kind == INCREMENT]
     furthest = sorted(increments, key=lambda state: state.rank)[-1:]
@@ -36,8 +32,7 @@ def furthest_states(
     furthest += sorted(backups, key=lambda state: (not state.is_stale, state.time or 0, state.rank))[-1:]
     intact = [series._replace(backup="") if series.backup in damaged else series for series in history.series]
     restorable = _restorable_state(history._replace(series=intact), states, is_on_host)
-    first = {restorable: restorable.path} if restorable else {}
-    return {**first, **{state: backup_of[state] for state in furthest}}
+    return list(dict.fromkeys(filter(None, [restorable, *furthest])))
 
 
 def _restorable_state(history: History, states: t.Sequence[KnownState], is_on_host: bool) -> KnownState | None:
@@ -61,15 +56,14 @@ def _restorable_state(history: History, states: t.Sequence[KnownState], is_on_ho
     )
 
 
-def states_of(history: History, damaged: t.Container[str] = ()) -> t.Iterator[tuple[KnownState, str]]:
-    """Yields the state of each backup and of the last increment of each series, with the path of that backup."""
+def states_of(history: History) -> t.Iterator[KnownState]:
+    """Yields the state of each backup in a history, and that of the last increment of each series."""
     shared = history_state(history)
     for series in history.series:
         if series.backup:
-            state = _backup_state(shared, series)
-            yield state._replace(restore_from="" if series.backup in damaged else series.backup), series.backup
+            yield _backup_state(shared, series)
         if series.stem:
-            yield _increment_state(shared, series), series.backup
+            yield _increment_state(shared, series)
 
 
 def history_state(history: History) -> KnownState:
@@ -104,13 +98,19 @@ def _backup_state(shared: KnownState, series: Series) -> KnownState:
         revision=(series.revision if series.is_after_gap else name.revision) or None,
         time=series.taken_at or None,
         origin_text=shared.origin_text,
+        backup=series.backup,
+        restore_from=series.backup,
     )
 
 
 def _increment_state(shared: KnownState, series: Series) -> KnownState:
     """Returns the state of a series' last increment, which may be damaged. `shared` is the state of its history."""
     state = shared._replace(
-        kind=INCREMENT, path=f"{series.stem}.*", raft_index=series.last_index, member_id=series.member_id
+        kind=INCREMENT,
+        path=f"{series.stem}.*",
+        raft_index=series.last_index,
+        member_id=series.member_id,
+        backup=series.backup,
     )
     span = next((span for span in series.spans if span.last == series.last_index), None)
     return state._replace(term=span.term or None, revision=span.revision or None, time=span.saved_at) if span else state

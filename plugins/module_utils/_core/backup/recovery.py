@@ -13,7 +13,7 @@ from ..refusals.advice import Advice, Text, advise, in_order
 from ..refusals.refusal import Refusal, run_checks
 from ..state.model import Cluster, hex_id, hex_id_or_none
 from ..state.quorum import is_healthy, quorum_of
-from .later_writes.history import without_earlier_histories
+from .later_writes.history import has_same_puts, without_earlier_histories
 from .later_writes.latest import find_latest
 from .later_writes.refusal import later_writes_refusal
 from .later_writes.rule import later_states
@@ -71,9 +71,11 @@ def recover(
     # The loss needs the same consents as any recovery, unless the members can be started instead.
     needs_consent = not quorum_refusal and not (named and (consent.database_only or named.has_data))
     confirmation = _confirmation(assessment, chosen) if needs_consent else ""
-    later_writes = _check_later_writes(result, [*known, *_unusable_states(assessment, hosts)], consent, confirmation)
+    is_reverted = _is_reverted(assessment, result, known)
+    known += _unusable_states(assessment, hosts)
+    later_writes = _check_later_writes(result, known, consent, confirmation, is_reverted)
     if later_writes and not later_writes.is_accepted(consent.accept):
-        return later_writes if _is_reverted(assessment, result, known) else quorum_refusal or later_writes
+        return later_writes if is_reverted else quorum_refusal or later_writes
     if chosen.has_database_only and not (named and consent.database_only):
         # The assessment has replaced the log position of `chosen` with that of its usable data.
         as_observed = next(host for host in hosts if host.name == chosen.name)
@@ -142,7 +144,7 @@ def _check_quorum_lost(cluster: Cluster | None, assessment: Assessment) -> Refus
 
 
 def _check_later_writes(
-    result: KnownState, known: t.Sequence[KnownState], consent: Consent, confirmation: Text
+    result: KnownState, known: t.Sequence[KnownState], consent: Consent, confirmation: Text, is_reverted: bool
 ) -> Refusal | None:
     """Refuses a recovery if a backup, an increment or an unusable member has writes that the result lacks."""
     # Unlike a log, a database has a revision, which shows whether a backup with a higher index has any more writes.
@@ -154,6 +156,9 @@ def _check_later_writes(
     latest = find_latest(result, later, known)
     if latest:
         latest = latest._replace(accept=[*accept, *latest.accept], forget=consent.cluster_name)
+    if latest and is_reverted and not has_same_puts(latest.state, result):
+        # The members may just as well be of a cluster that was created again.
+        latest = latest._replace(is_other_history=True)
     return later_writes_refusal(later, latest, accept, "restore", confirmation)
 
 

@@ -42,12 +42,16 @@ class Offer(t.NamedTuple):
 
 
 class Objection(t.NamedTuple):
-    """The refusal with which a suggested playbook would fail. `instead` is a restore that it has the evidence for."""
+    """The refusal with which a suggested playbook would fail.
+
+    `instead` is a restore that it has the evidence for, and `caveat` what it says after that command.
+    """
 
     code: str
     message: str
     next_step: Text
     instead: Offer | None = None
+    caveat: str = ""
 
 
 Objections = t.Mapping[Offer, Objection]

@@ -31,7 +31,7 @@ from ..._core.state.model import hex_id
 from ..._core.state.times import utc_text
 from ..backup.age import is_encrypted
 from ..backup.catalog import is_replayed
-from ..backup.encrypted import Identity, decrypt_into
+from ..backup.encrypted import NO_IDENTITY, Identity, decrypt_into
 from ..backup.snapshot_input import refusals_naming
 from ..backup.verification import path_error, read_snapshot
 from ..cluster.exceptions import Refused
@@ -53,7 +53,7 @@ class Selected(t.NamedTuple):
     """The backup at `path`, as a verified plain `snapshot`, and the file `bundle` with the increments that continue it.
 
     `reason` says why they were selected. `states` are the furthest that the files show of that cluster, and `others`
-    those of the directory's other clusters. `series` are all files of that cluster.
+    those of the directory's other clusters. `series` are all files of that cluster, which `identity` decrypts.
     """
 
     path: str
@@ -65,6 +65,7 @@ class Selected(t.NamedTuple):
     states: t.Sequence[KnownState] = ()
     others: t.Sequence[KnownState] = ()
     series: t.Sequence[Series] = ()
+    identity: Identity = NO_IDENTITY
 
 
 class Bucket:
@@ -135,7 +136,7 @@ class Bucket:
         states = [*self.survey.states_in([history]), *strays]
         # A label leaves out later restores, but the new cluster must start above their revisions.
         others = self.survey.states_in([part for part in self.survey.histories if part is not history])
-        return selected._replace(states=states, others=others, series=history.series)
+        return selected._replace(states=states, others=others, series=history.series, identity=self.survey.identity)
 
     def continue_backup(self, path: str, snapshot: Snapshot, until: str, stops_at_target: bool) -> Selected | None:
         """Bundles the increments that continue the verified backup at `path`. Returns None if its cluster has none."""

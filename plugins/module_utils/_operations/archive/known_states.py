@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import tempfile
 import typing as t
@@ -13,16 +14,16 @@ import typing as t
 from ..._core.backup.later_writes.latest import find_latest
 from ..._core.backup.later_writes.refusal import later_writes_refusal
 from ..._core.backup.later_writes.rule import later_states
-from ..._core.backup.later_writes.state import DATABASE, KnownState
-from ..._core.backup.names import time_in_name
+from ..._core.backup.later_writes.state import DATABASE, KnownState, with_content
+from ..._core.backup.names import ENCRYPTED_EXTENSION, time_in_name
 from ..._core.backup.snapshots import Snapshot
-from ..backup.encrypted import NO_IDENTITY
+from ..backup.encrypted import NO_IDENTITY, Identity
 from ..backup.verification import with_name
 from ..cluster.exceptions import Refused
 from ..data.database_file import database_path
 from ..data.known_state import named_state, read_state
 from .bucket_files import BucketFiles
-from .survey import Survey
+from .survey import Survey, read_backup_state
 
 
 def states_on_host(data_dir: str, directories: t.Iterable[str]) -> list[KnownState]:
@@ -41,6 +42,26 @@ def states_on_controller(backup_dir: str) -> list[KnownState]:
     if not backup_dir:
         return []
     return Survey(BucketFiles().add_tree(backup_dir, levels=1), NO_IDENTITY, tempfile.gettempdir()).states()
+
+
+def with_decrypted(states: t.Sequence[KnownState], identity: Identity, work: str) -> list[KnownState]:
+    """Completes the controller's states with the content of those encrypted backups that the identity decrypts.
+
+    `work` is a private directory. This reads whole files, so it is only worthwhile before a refusal.
+    """
+    contents = {}
+    for path in {state.backup for state in states if is_unread(state)}:
+        with contextlib.suppress(Refused, OSError):
+            contents[path] = read_backup_state(path, identity, work)
+    return [
+        with_content(state, contents[state.backup]) if is_unread(state) and state.backup in contents else state
+        for state in states
+    ]
+
+
+def is_unread(state: KnownState) -> bool:
+    """Returns whether `with_decrypted` may add to a state."""
+    return not (state.host or state.put_digests) and state.backup.endswith(ENCRYPTED_EXTENSION)
 
 
 def survey_around(backup: str) -> Survey:

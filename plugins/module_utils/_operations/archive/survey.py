@@ -116,7 +116,11 @@ class Survey:
 
     def _read_origin(self, path: str) -> str:
         record = read_record(path)
-        return record.origin if record and record.origin is not None else self._read_content(path).origin_text
+        return (
+            record.origin
+            if record and record.origin is not None
+            else read_backup_state(path, self.identity, self.work).origin_text
+        )
 
     def _add_remnants(self) -> None:
         """Adds what the names of unfinished transfers and of lone records show."""
@@ -142,21 +146,10 @@ class Survey:
         return [*self.states_in(self.histories, is_on_host), *self.strays, *unlisted]
 
     def states_in(self, histories: t.Iterable[History], is_on_host: bool = False) -> list[KnownState]:
-        """Returns the furthest states of these histories, with what the content of their backups adds."""
-        states = []
-        for history in histories:
-            shares_id = sum(other.cluster_id == history.cluster_id for other in self.histories) > 1
-            describe = functools.lru_cache(maxsize=None)(functools.partial(self._describe_backup, decrypts=shares_id))
-            for state, backup in furthest_states(history, is_on_host, self.damaged_backups).items():
-                states.append(with_content(state, describe(backup)) if backup else state)
-        return states
-
-    def _describe_backup(self, path: str, decrypts: bool) -> KnownState:
-        """Returns the state in a backup or, if that is not read, what its record shows."""
-        with contextlib.suppress(Refused, OSError):
-            if decrypts or not is_encrypted(path):
-                return self._read_content(path)
-        return _unread_state(path)
+        """Returns the furthest states of these histories, with what their backups add. Decrypts none of those."""
+        states = [state for part in histories for state in furthest_states(part, is_on_host, self.damaged_backups)]
+        contents = {path: _describe_backup(path) for path in {state.backup for state in states} if path}
+        return [with_content(state, contents[state.backup]) if state.backup else state for state in states]
 
     def states_around(self, named: KnownState) -> list[KnownState]:
         """Returns the states in the directory of a named backup, and those beside it that are known to be related."""
@@ -180,22 +173,10 @@ class Survey:
     def _reader(self, found: t.Iterable[IncrementPath] = ()) -> FoundIncrements:
         return FoundIncrements(found, os.path.join(self.work, "increment"), self.identity)
 
-    def _read_content(self, path: str) -> KnownState:
-        """Returns the state in a snapshot, which it decrypts if needed. Raises Refused and OSError."""
-        with contextlib.ExitStack() as stack:
-            plain = path
-            if is_encrypted(path):
-                plain = decrypt_into(
-                    path, stack.enter_context(tempfile.TemporaryDirectory(dir=self.work)), self.identity
-                )
-            state = read_state(plain, BACKUP, path)
-        if state is None:
-            raise Refused(damaged(path, "its members cannot be read"))
-        return state
-
     def _read_other_snapshot(self, path: str) -> KnownState:
         """Returns the state in a snapshot that is not named like a backup. Raises Refused and OSError."""
-        state = self._read_content(path)._replace(time=os.path.getmtime(path), restore_from=path)
+        state = read_backup_state(path, self.identity, self.work)
+        state = state._replace(time=os.path.getmtime(path), backup=path, restore_from=path)
         backup = identify_backup(path)
         # The result of a replay and the snapshot of a stopped member have their cluster only in the record.
         return _with_record(state, backup.record) if backup else state
@@ -259,7 +240,7 @@ class Survey:
             # age authenticates a file that it decrypts.
             if not (record or is_encrypted(path)):
                 verify_checksum(path)
-            state = self._read_content(path)
+            state = read_backup_state(path, self.identity, self.work)
         name = BackupName(
             time=utc_text(taken_at).replace(":", "-"),
             cluster_id=(record and record.cluster_id) or "",
@@ -271,6 +252,23 @@ class Survey:
         )
         series = series_of_backup(path, os.path.dirname(path), name, state.member_ids)
         return series._replace(origin_text=state.origin_text)
+
+
+def read_backup_state(path: str, identity: Identity, work: str) -> KnownState:
+    """Returns the state in a snapshot, which it decrypts below `work` if needed. Raises Refused and OSError."""
+    with contextlib.ExitStack() as stack:
+        plain = path
+        if is_encrypted(path):
+            plain = decrypt_into(path, stack.enter_context(tempfile.TemporaryDirectory(dir=work)), identity)
+        state = read_state(plain, BACKUP, path)
+    if state is None:
+        raise Refused(damaged(path, "its members cannot be read"))
+    return state
+
+
+def _describe_backup(path: str) -> KnownState:
+    """Returns the state in a plain backup, or else what its name and record show."""
+    return read_state(path, BACKUP, path) or _unread_state(path)
 
 
 def _unread_state(path: str) -> KnownState:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import re
 import shutil
@@ -23,6 +24,7 @@ from ..._core.state.times import unix_time, utc_text
 from ..._core.state.versions import parse
 from ..archive.bucket import Selected
 from ..archive.bundle import increments_in
+from ..archive.known_states import with_decrypted
 from ..backup.backups import staged_replacement
 from ..backup.snapshot_records import SUFFIX, read_record, write_record
 from ..backup.staging import copy_privately
@@ -113,7 +115,12 @@ def _require_complete(selected: Selected, replayed: Snapshot, accept: t.Sequence
     """Raises Refused if another file shows writes that the replay lacks. Returns warnings if that is accepted."""
     backup = named_state(selected.path, selected.snapshot)
     result = named_state(replayed.path, replayed)
-    outcome = drill.check_complete(backup, result, selected.archive, selected.states, accept, os.path.isfile)
+    check = functools.partial(
+        drill.check_complete, backup, result, selected.archive, accept=accept, is_file=os.path.isfile
+    )
+    outcome = check(selected.states)
+    if outcome:
+        outcome = check(with_decrypted(selected.states, selected.identity, os.path.dirname(selected.bundle)))
     if isinstance(outcome, Refusal):
         raise Refused(outcome)
     return outcome

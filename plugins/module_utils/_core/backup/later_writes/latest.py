@@ -19,7 +19,7 @@ from .state import WAL, KnownState, with_known_identity
 class Latest(t.NamedTuple):
     """The latest `state` that any file leads to, and the values of the variables with which `restore` reaches it.
 
-    is_other_history: whether it is known not to continue the refused result.
+    is_other_history: whether the cluster is known to have another history than that state has.
     needs_identity: whether its backup is encrypted, and no identity is known to be set.
     """
 
@@ -66,7 +66,7 @@ def find_latest(result: KnownState, later: t.Sequence[KnownState], known: t.Sequ
             until=END if is_complete else str(reached.raft_index),
             accept=[LATER_WRITES_EXIST] if left and is_complete else [],
             is_other_history=is_other_history,
-            needs_identity=reached.path.endswith(ENCRYPTED_EXTENSION),
+            needs_identity=reached.backup.endswith(ENCRYPTED_EXTENSION),
         )
     return None
 

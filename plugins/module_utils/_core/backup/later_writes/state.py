@@ -27,6 +27,7 @@ class KnownState(t.NamedTuple):
     member_id: the member whose data this is.
     is_stale: whether no quorum has confirmed that the state was current at that time.
     put_digests: pairs of a revision and a digest of its put, for a sample of the revisions, the lowest first.
+    backup: the path of the backup that this state is or continues, if any.
     restore_from: the value of etcd_cluster_restore_from that leads to this state, if any does.
     """
 
@@ -44,6 +45,7 @@ class KnownState(t.NamedTuple):
     is_stale: bool = False
     put_digests: t.Sequence[t.Sequence[int]] = ()
     origin_text: str = ""
+    backup: str = ""
     restore_from: str = ""
     host: str = ""
 

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ...backup.later_writes.latest import Latest
 from ...backup.later_writes.state import KnownState
 from ...backup.point_in_time import Candidate
 from ...records.snapshots import EarlierRestores, RestoreRecord, SavedReplay
@@ -21,7 +20,6 @@ from ...refusals.advice import advise, join_advice
 from ...refusals.refusal import Refusal
 from ...service.jobs import STATE_DIR
 from ...state.hosts import DATA, STAGED
-from ..run.consents import needed_forget
 from ..run.state import Run
 
 NONE: EarlierRestores = {"records": [], "saved": [], "initial_revision": None}
@@ -62,7 +60,7 @@ def _has_same_input(run: Run, result: RestoreRecord | SavedReplay) -> bool:
     return run.snapshot["snapshot"]["sha256"] in (origin["sha256"], result["sha256"])
 
 
-def _started_clusters(run: Run) -> set[str | None]:
+def started_clusters(run: Run) -> set[str | None]:
     """Returns the cluster IDs in the data of those members that have completed their first start."""
     started = [host for host in run.hosts if host["data_dir"]["state"] == DATA and not host["past"]["unfinished"]]
     return {host["data_dir"]["cluster_id"] for host in started}
@@ -70,7 +68,7 @@ def _started_clusters(run: Run) -> set[str | None]:
 
 def is_finished(run: Run, cluster_id: str) -> bool:
     """Returns whether the restored cluster may have accepted writes. The plan then restores no host."""
-    return cluster_id in _started_clusters(run)
+    return cluster_id in started_clusters(run)
 
 
 def replayed_index(run: Run, cluster_id: str) -> int:
@@ -82,24 +80,6 @@ def replayed_index(run: Run, cluster_id: str) -> int:
 def again_label(cluster_id: str) -> str:
     """Returns the etcd_cluster_restore_again with which a restore replaces the cluster that an earlier one has made."""
     return f"after-{cluster_id}"
-
-
-def with_confirmations(run: Run, latest: Latest) -> Latest:
-    """Adds the user's confirmations to the restore of the latest state, and those without which it would be refused."""
-    options = run.options
-    latest = latest._replace(
-        accept=[*options["accept"], *latest.accept],
-        again=latest.again or options["restore_again"],
-        needs_identity=latest.needs_identity and not options.get("backup_identity"),
-    )
-    if run.operation.copies_keys:
-        return latest
-    latest = latest._replace(forget=needed_forget(run))
-    other_clusters = _started_clusters(run) - {latest.state.cluster_id, None}
-    if other_clusters and not latest.again and any(host.observed["set_aside"] for host in run.everywhere):
-        # A restore has replaced that state's cluster, and only a label lets another one use its WALs.
-        latest = latest._replace(again=again_label(min(filter(None, other_clusters))))
-    return latest
 
 
 def check_unchanged(run: Run, cluster_id: str, databases: t.Sequence[KnownState]) -> t.Iterator[Refusal]:
@@ -175,7 +155,7 @@ def check_unrecorded(run: Run, used: Candidate, revision: int, bump: int) -> t.I
     recorded: set[str] = set()
     for restores in earlier:
         recorded.update(record["cluster_id"] for record in restores["records"])
-    unrecorded = _started_clusters(run) - recorded - {used.log["cluster_id"]}
+    unrecorded = started_clusters(run) - recorded - {used.log["cluster_id"]}
     initial_revisions = [restores["initial_revision"] for restores in earlier if restores["initial_revision"]]
     if unrecorded and any(start > revision and (start - revision) % bump == 0 for start in initial_revisions):
         yield Refusal(

@@ -7,7 +7,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ...backup.later_writes import BACKUP, DATABASE, WAL, KnownState, later_states, loss_step
+from ...backup.later_writes.history import is_superseded
+from ...backup.later_writes.refusal import loss_step
+from ...backup.later_writes.rule import later_states
+from ...backup.later_writes.state import BACKUP, DATABASE, WAL, KnownState, is_at_most
 from ...backup.point_in_time import Candidate
 from ...keys.kubernetes.collector import PREPARATION
 from ...keys.later_puts import Missing, State, only_in_backup
@@ -36,7 +39,9 @@ class Span(t.NamedTuple):
     last_index: float
 
     def covers(self, state: KnownState) -> bool:
-        is_within = self.backup.raft_index <= state.raft_index <= self.last_index
+        is_within = is_at_most(self.backup.raft_index, state.raft_index) and is_at_most(
+            state.raft_index, self.last_index
+        )
         return self.backup.is_same_cluster(state) and (is_within or state.revision == self.backup.revision)
 
 
@@ -58,12 +63,16 @@ def has_later_files(run: Run) -> bool:
 
 def successors(run: Run, backup: KnownState) -> list[str]:
     """Returns the IDs of the members' clusters that a restore or recovery has made in place of the backup's state."""
+    known = stored_states(run)
+    if any(is_superseded(backup, newer, known) for newer in known):
+        # They have replaced another cluster with the same ID.
+        return []
     found = set()
-    for database in (state for state in stored_states(run) if state.kind == DATABASE):
+    for database in (state for state in known if state.kind == DATABASE):
         replaces = database.origin.replaces
-        last_indexes = [replaces[name] for name in (backup.cluster_id, *backup.member_ids) if name in replaces]
+        last_indexes = [index for name, index in replaces.items() if name in (backup.cluster_id, *backup.member_ids)]
         # If the backup is further, its cluster has gone on, and the members' is a copy.
-        if last_indexes and backup.raft_index <= max(last_indexes):
+        if is_at_most(backup.raft_index, max(last_indexes, default=None)):
             found.add(database.origin.cluster_id)
     return sorted(found)
 
@@ -77,8 +86,8 @@ def describe_backup(run: Run, has_other_history: bool) -> SourceFile:
 
 def listed_state(host: str, backup: ListedBackup) -> KnownState:
     member_ids = tuple(member["id"] for member in backup["members"])
-    state = KnownState(BACKUP, backup["path"], backup["cluster_id"] or "", member_ids, host=host)
-    return state._replace(raft_index=backup["raft_index"] or 0, revision=backup["revision"] or 0)
+    state = KnownState(BACKUP, backup["path"], backup["cluster_id"], member_ids, host=host)
+    return state._replace(raft_index=backup["raft_index"], revision=backup["revision"])
 
 
 def unread_refusal(

@@ -126,12 +126,13 @@ def with_latest_users(run: Run, result: KnownState) -> KnownState:
     return result._replace(auth_revision=max(revisions, default=None))
 
 
-def lacking_states(run: Run, result: KnownState, is_finished: bool = False) -> list[KnownState]:
-    """Returns the states with writes that the result lacks, and whose loss etcd_cluster_forget does not confirm.
+def lacking_states(
+    run: Run, result: KnownState, known: t.Sequence[KnownState], is_finished: bool = False
+) -> list[KnownState]:
+    """Returns the known states with writes that the result lacks, unless etcd_cluster_forget confirms their loss.
 
     That variable is needed to replace a member's database. With `end`, it confirms only the loss of other clusters.
     """
-    known = known_states(run)
     selection = run.source.get("selection")
     if selection and selection["label"]:
         # The user has named the cluster, and so none that has replaced it.

@@ -15,14 +15,14 @@ from ...diagnosis.diagnose import Diagnosis, diagnose
 from ...diagnosis.manual import bring_back
 from ...diagnosis.members import STOPPED
 from ...diagnosis.observation import Observation, Result
-from ...diagnosis.offers import Objection, Offer, objection_in, offers_in
+from ...diagnosis.offers import Objection, Offer, objection_in, offer_in, offers_in
 from ...diagnosis.stored_data import wrong_directory_findings
 from ...output.report import refusal_result
 from ...records.discovery import Data
 from ...records.planning import PlannedHost, RecoveryHost
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import FOREIGN, Advice, advise, next_step_in
+from ...refusals.advice import FOREIGN, Advice, advise, next_step_in, remedies_of
 from ...refusals.refusal import Refusal, combine_refusals
 from ...service.jobs import ARCHIVE
 from ...state.finding import Finding
@@ -123,7 +123,8 @@ def _with_reverted_members(run: Run, observation: Observation, diagnosis: Diagno
     finding = Finding(
         objection.code,
         f"The members would resume without writes that were saved: {objection.message}.",
-        advise("To keep them, restore the latest saved state ({}) instead of starting the members.", restore),
+        advise("To keep them, restore the latest saved state ({}) instead of starting the members.", restore)
+        + objection.caveat,
     )
     return diagnosis._replace(findings=(finding, *diagnosis.findings))
 
@@ -237,9 +238,12 @@ def _objection_to_recovery(run: Run, observation: Observation, offer: Offer, pla
     objection = objection_in(answer, observation.context)
     if not (objection and objection.code in _AGAINST_RECOVERY):
         return None
-    offers = offers_in(next_step_in(answer["refusal"]), observation.context)
-    replays = (advised for advised in offers if "restore_until" in dict(advised.variables))
-    return objection._replace(instead=next(replays, None))
+    for remedy in remedies_of(next_step_in(answer["refusal"]), observation.context):
+        advised = offer_in(remedy)
+        if advised and "restore_until" in dict(advised.variables):
+            caveat = remedy.text.partition(f"{remedy.commands[0].text}.")[2]
+            return objection._replace(instead=advised, caveat=caveat)
+    return objection
 
 
 def _plan_offer(run: Run, observation: Observation, offer: Offer, planners: Planners) -> Result | None:

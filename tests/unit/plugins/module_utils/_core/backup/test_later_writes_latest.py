@@ -83,7 +83,7 @@ def test_a_change_of_history_is_announced(result, source, is_other):
 
 @pytest.mark.parametrize(("path", "is_needed"), [("/b.db", False), ("/b.db.age", True)])
 def test_an_encrypted_source_needs_the_identity(path, is_needed):
-    known = [DOWNLOAD._replace(path=path)]
+    known = [DOWNLOAD._replace(backup=path)]
     refusal = later_writes_refusal(known, find_latest(RESULT, known, known), [])
 
     assert ("etcd_cluster_backup_identity" in playbook_step(refusal)) is is_needed

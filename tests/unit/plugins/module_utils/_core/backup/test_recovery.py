@@ -249,6 +249,16 @@ def test_the_advice_to_lose_the_writes_has_every_consent_that_the_recovery_needs
     assert ("-e etcd_cluster_recover_from=m1" in playbook_step(found)) is is_asked
 
 
+@pytest.mark.parametrize(("digests", "is_announced"), [([], True), ([(2, 1)], False)])
+def test_a_backup_that_a_majority_lacks_may_be_of_another_history(digests, is_announced):
+    hosts = [left("m1"), left("m2")]
+    known = [
+        saved("wal", 100, None, member_id=hex_id(host.directory.member_id), put_digests=[(2, 1)]) for host in hosts
+    ]
+    found = recover(None, hosts, Consent(), [*known, saved("backup", 130, 120, restore_from="/b", put_digests=digests)])
+    assert ("another history" in playbook_step(found)) is is_announced
+
+
 def test_the_restore_that_replaces_a_recovery_without_data_is_confirmed():
     found = recover(None, [blank("m1")], Consent(cluster_name="orders"))
     assert (found.code, "-e etcd_cluster_forget=orders" in playbook_step(found)) == ("no_survivor", True)

@@ -162,7 +162,9 @@ def test_a_restore_replaces_a_recovery_only_for_lack_of_a_survivor(code, action)
     [(("h1", "h2", "h3"), True, True), (("h1", "h2", "h3"), False, False), (("h1",), True, False)],
 )
 def test_restore_precedes_the_start_of_members_that_lack_saved_writes(stopped, is_behind, expected):
-    source = Latest(KnownState(BACKUP, "monday.db", "c1", restore_from="/backups/monday.db"), "end")
+    source = Latest(
+        KnownState(BACKUP, "monday.db", "c1", restore_from="/backups/monday.db"), "end", is_other_history=True
+    )
     later = refusal_result(later_writes_refusal([source.state], source, [], "restore"))
     answer = later if is_behind else refused("quorum_can_return")
     planners = planners_answering({}, plan_recovery=lambda _request: answer)
@@ -173,6 +175,7 @@ def test_restore_precedes_the_start_of_members_that_lack_saved_writes(stopped, i
     first = verified_diagnosis(incident.context(), incident.seen(), planners).findings[0]
 
     assert (offers_in(first.next_step, PLAYBOOK) == [Offer("restore", tuple(source.variables.items()))]) is expected
+    assert ("another history" in wording(first.next_step, PLAYBOOK)) is expected
 
 
 def test_endpoints_that_the_inventory_lacks_are_named():
