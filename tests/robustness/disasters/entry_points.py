@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import contextlib
 import io
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from pathlib import Path
 from unittest import mock
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice, terms
@@ -20,6 +21,8 @@ from .actions import run_drill
 from .contents import Database, read_database
 from .play import CLUSTER_NAME, Failed, Play
 
+# The code of a run that has only listed commands.
+LISTED = "listed"
 _DRILL_OPTIONS = {"restore_from": "src", "restore_until": "until", "accept": "accept"}
 
 
@@ -68,10 +71,11 @@ def run(site, request, installs=False):
         except Failed as failed:
             reason = failed.result.get("refusal") or failed.result.get("error") or {"code": "failed"}
             remedies = _remedies([advice.next_step_in(reason)])
-            outcome = Outcome(None, reason["code"], str(failed), remedies, output.getvalue())
-    for path in () if installs else set(site.backup_dir.iterdir()) - backups:
+            outcome = Outcome(None, reason["code"], str(failed), remedies)
+    # A saved history stays, in its own directory.
+    for path in () if installs else filter(Path.is_file, set(site.backup_dir.iterdir()) - backups):
         path.unlink()
-    return outcome
+    return replace(outcome, output=output.getvalue())
 
 
 def back_up(site):
@@ -148,8 +152,11 @@ def _start(play, _variables):
     )
 
 
-def _restore_keys(play, _variables):
+def _restore_keys(play, variables):
     play.everywhere("hosts.inspect_briefly", "observed")
+    if "restore_from" not in variables:
+        play.once("key_history.save")
+        return Outcome(None, LISTED, "the history is saved")
     play.once("restore_source.verify", "snapshot")
     play.everywhere("replay.read_logs", "logs")
     play.once("restore_keys.plan", "key_plan")

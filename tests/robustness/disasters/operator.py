@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import itertools
+import json
 import re
 import shlex
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.remedy import RERUN
 
-from .entry_points import Request
+from .entry_points import LISTED, Request
 from .files import BACKUP, CONTROLLER, DATABASE, DOWNLOAD
 from .host import BACKUP_DIR
 
@@ -42,6 +44,8 @@ def loss_of(request):
 
 def next_requests(site, files, refused, outcome):
     """Yields a request for each remedy that needs no more than the printed commands."""
+    if outcome.code == LISTED:
+        yield _printed(outcome.output)[0]
     # `status` passes on the remedies of a recovery that would be refused.
     repeated = Request.of("recover") if refused.entry_point == "status" else refused
     for remedy in outcome.remedies:
@@ -67,12 +71,26 @@ def _as_commanded(refused, remedy):
 def _as_worded(refused, text, output):
     """Yields the refused request with each change that a remedy describes in words, or shows above."""
     if "command above" in text:
-        arguments = shlex.split(re.findall(r"ansible-playbook .*", output)[-1])
-        given = (argument.removeprefix("etcd_cluster_").partition("=") for argument in arguments)
-        yield refused.changed(**{name: value for name, is_variable, value in given if is_variable})
+        yield _printed(output)[-1]
     for words, variables in _WORDED.items():
         if words in text:
             yield refused.changed(**variables)
+
+
+def _printed(output):
+    """Returns the requests of the whole commands in a run's output."""
+    requests = []
+    for command in re.findall(r"ansible-playbook .*", output):
+        given = {}
+        for option, value in itertools.pairwise(shlex.split(command)):
+            if option == "-e":
+                given.update(json.loads(value) if value.startswith("{") else [value.split("=", 1)])
+        variables = {
+            name.removeprefix("etcd_cluster_"): ",".join(value) if isinstance(value, list) else str(value)
+            for name, value in given.items()
+        }
+        requests.append(Request.of(re.search(r"quorum\.etcd\.(\w+)", command)[1], **variables))
+    return requests
 
 
 def _filled_in(site, files, request, outcome):

@@ -46,8 +46,10 @@ class Play:
         for name in ("plan", "snapshot"):
             self._state.shared.pop(name, None)
         self._state.ca["exists"] = False
+        command_line = {"arguments": [f"quorum.etcd.{entry_point}"], "omitted": []}
         for name, host in site.hosts.items():
             own = self._state.of[name]
+            own["options"].update(command_line=command_line, whole_command_line=command_line)
             del own["observed"]
             own["options"].update(self._inventory(host), **_parsed(variables))
             own["options"]["desired"] = desired_state(own["options"], entry_point, check_mode=False)
