@@ -11,7 +11,7 @@ import zipfile
 from pathlib import Path
 from typing import NamedTuple
 
-# Every write also puts a key with its number.
+# Every write also puts a key with its number. A change of users adds such a role instead.
 MARK = "/written/{:05}"
 _MARK = re.compile(rb"/written/(\d{5})")
 _PAGE_HEADER = 16
@@ -23,11 +23,13 @@ _WAL_BYTES = 2**20
 
 class Database(NamedTuple):
     keys: dict[str, str]
-    member_ids: frozenset[int]
+    users: frozenset[str]
+    roles: frozenset[str]
+    member_ids: frozenset[int] = frozenset()
 
     @property
     def writes(self):
-        return writes_in(" ".join(self.keys).encode())
+        return writes_in(" ".join([*self.keys, *self.roles]).encode())
 
 
 def writes_in(data):
@@ -48,7 +50,7 @@ def writes_in_wal(directory):
 
 
 def read_database(path):
-    """Returns the current keys and the members in a bbolt file."""
+    """Returns the current keys, the users, the roles and the members in a bbolt file."""
     data = Path(path).read_bytes()
     (page_size,) = struct.unpack_from("<I", data, _PAGE_HEADER + 8)
     metas = [struct.unpack_from("<5Q", data, page * page_size + _PAGE_HEADER + 16) for page in (0, 1)]
@@ -69,6 +71,9 @@ def read_database(path):
         (page,) = struct.unpack_from("<Q", header)
         return items(data[page * page_size :] if page else header[16:])
 
+    def names(name):
+        return frozenset(key.decode() for key, _record in bucket(name))
+
     keys = {}
     for revision, record in bucket(b"key"):
         fields = _fields(record)
@@ -76,7 +81,8 @@ def read_database(path):
             keys.pop(fields[1].decode(), None)
         elif 1 in fields:
             keys[fields[1].decode()] = fields.get(5, b"").decode()
-    return Database(keys, frozenset(int(member_id, 16) for member_id, _record in bucket(b"members")))
+    member_ids = frozenset(int(member_id, 16) for member_id in names(b"members"))
+    return Database(keys, names(b"authUsers"), names(b"authRoles"), member_ids)
 
 
 def _fields(message):

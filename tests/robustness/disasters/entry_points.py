@@ -58,12 +58,12 @@ class Outcome:
     output: str = ""
 
 
-def run(site, request, installs=False):
+def run(site, request, installs=False, after_task=None):
     """Runs an entry point. Unless it `installs` the result on the hosts, or restores keys, it changes nothing."""
     variables = dict(request.variables)
     backups = set(site.backup_dir.iterdir())
-    is_playbook = request.entry_point in _PLAYBOOKS
-    with Play(site, request.entry_point if is_playbook else "status", variables) as play, _captured() as output:
+    playbook = request.entry_point if request.entry_point in _PLAYBOOKS else "status"
+    with Play(site, playbook, variables, after_task) as play, _captured() as output:
         try:
             outcome = {**_PLAYBOOKS, **_TASKS}[request.entry_point](play, variables)
             if installs:
@@ -102,7 +102,7 @@ def _restore(play, _variables):
     play.once("replay.apply", "snapshot")
     plan = play.once("plan.cluster", "plan")
     source = play.once("snapshot_files.fetch", "snapshot")
-    return Outcome(read_database(source["file"]) if plan["restore"] else Database(play.site.keys(), frozenset()))
+    return Outcome(read_database(source["file"]) if plan["restore"] else play.site.data())
 
 
 def _recover(play, _variables):
@@ -161,7 +161,7 @@ def _restore_keys(play, variables):
     play.everywhere("replay.read_logs", "logs")
     play.once("restore_keys.plan", "key_plan")
     play.once("restore_keys.write", "written_keys")
-    return Outcome(Database(play.site.keys(), frozenset()))
+    return Outcome(play.site.data())
 
 
 def _require_success(result):

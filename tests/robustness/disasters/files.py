@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from .contents import read_database, writes_in_increment, writes_in_wal
+from .ledger import TRIAL
 
 BACKUP, INCREMENT, DATABASE, WAL = "backup", "increment", "database", "wal"
 DOWNLOAD, CONTROLLER = "download", "controller"
@@ -54,8 +55,10 @@ def find_files(site):
 
 def _database_file(site, kind, place, path):
     database = read_database(path)
-    # The result of a replay has a member of its own.
     of_last_write = site.ledger.writes[max(database.writes)].cluster_id if database.writes else 0
+    if of_last_write == TRIAL:
+        return File(kind, place, path, TRIAL, database.writes)
+    # The result of a replay has a member of its own.
     return File(kind, place, path, site.cluster_id_of.get(max(database.member_ids), of_last_write), database.writes)
 
 

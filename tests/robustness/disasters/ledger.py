@@ -5,8 +5,7 @@
 
 from __future__ import annotations
 
-import contextlib
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from etcd_testbed import waiting
 from etcd_testbed.gateway import GatewayError, encoded
@@ -14,16 +13,23 @@ from etcd_testbed.gateway import GatewayError, encoded
 from .contents import MARK
 
 KEYS = "/app/"
+# The kinds of writes. DELETE_KEYS deletes all `KEYS`, and a change of users leaves the revision as it is.
+PUT, DELETE_KEYS, ADD_USER, DELETE_USER = "put", "delete keys", "add user", "delete user"
+# Stands for the ID of a wiped cluster, whose real ID another one has now.
+TRIAL = -1
 _KEY_COUNT = 7
+# etcd's answers to a request that an earlier attempt has applied.
+_ALREADY_APPLIED = ("already exists", "user name not found")
 
 
 @dataclass(frozen=True)
 class Write:
-    """A write to the cluster `cluster_id`, which had the writes `before`. It puts one key, or deletes all `KEYS`."""
+    """A write to the cluster `cluster_id`, which had the writes `before`. DELETE_USER names its `user`."""
 
     cluster_id: int
     before: frozenset[int]
-    deletes: bool
+    kind: str = PUT
+    user: str = ""
 
 
 class Ledger:
@@ -37,39 +43,74 @@ class Ledger:
         self.given_up = set()
         self.abandoned = set()
 
-    def write(self, members, cluster_id, before, deletes=False):
+    def make(self, write, members):
         """Repeats a write until one of these members acknowledges it, and returns its number."""
         number = len(self.writes) + 1
-        mark = encoded(MARK.format(number))
-        change = {"request_put": {"key": encoded(_key_of(number)), "value": encoded(str(number))}}
-        if deletes:
-            change = {"request_delete_range": {"key": encoded(KEYS), "range_end": encoded(KEYS[:-1] + "0")}}
-        transaction = {
-            "compare": [{"key": mark, "target": "VERSION", "version": 0}],
-            "success": [{"request_put": {"key": mark}}, change],
-        }
-
-        def attempt():
-            for member in members:
-                with contextlib.suppress(OSError, GatewayError):
-                    status = member.status()
-                    # A follower could forward it much later.
-                    if status["leader"] == status["member_id"]:
-                        member.gateway.call("/kv/txn", transaction, timeout=15)
-                        return None
-            return "no member has acknowledged it"
-
-        waiting.until(f"write {number}", attempt)
-        self.writes[number] = Write(cluster_id, frozenset(before), deletes)
+        for path, body in _requests(number, write):
+            send(members, path, body)
+        self.writes[number] = write
         return number
+
+    def end_trial(self):
+        """Assigns all writes so far to a cluster that no run may restore."""
+        self.writes = {number: replace(write, cluster_id=TRIAL) for number, write in self.writes.items()}
 
     def values_after(self, writes):
         """Returns the `KEYS` that these writes leave."""
         values = {}
         for number in sorted(writes):
-            values = {} if self.writes[number].deletes else {**values, _key_of(number): str(number)}
+            if self.writes[number].kind == PUT:
+                values[_key_of(number)] = str(number)
+            elif self.writes[number].kind == DELETE_KEYS:
+                values.clear()
         return values
+
+    def users_after(self, writes):
+        """Returns the users that these writes leave."""
+        added = {_user_of(number) for number in writes if self.writes[number].kind == ADD_USER}
+        return added - {self.writes[number].user for number in writes}
+
+
+def send(members, path, body):
+    """Repeats a request until the leader among these members has applied it."""
+
+    def attempt():
+        for member in members:
+            try:
+                status = member.status()
+                # A follower could forward it much later.
+                if status["leader"] == status["member_id"]:
+                    member.gateway.call(path, body, timeout=15)
+                    return None
+            except (OSError, GatewayError) as problem:
+                if any(words in str(problem) for words in _ALREADY_APPLIED):
+                    return None
+        return "no member has acknowledged it"
+
+    waiting.until(f"{path} {body}", attempt)
+
+
+def _requests(number, write):
+    """Returns the requests of a write, each of which is safe to repeat."""
+    mark = MARK.format(number)
+    if write.kind == ADD_USER:
+        user = {"name": _user_of(number), "options": {"no_password": True}}
+        return [("/auth/role/add", {"name": mark}), ("/auth/user/add", user)]
+    if write.kind == DELETE_USER:
+        return [("/auth/role/add", {"name": mark}), ("/auth/user/delete", {"name": write.user})]
+    change = {"request_put": {"key": encoded(_key_of(number)), "value": encoded(str(number))}}
+    if write.kind == DELETE_KEYS:
+        change = {"request_delete_range": {"key": encoded(KEYS), "range_end": encoded(KEYS[:-1] + "0")}}
+    transaction = {
+        "compare": [{"key": encoded(mark), "target": "VERSION", "version": 0}],
+        "success": [{"request_put": {"key": encoded(mark)}}, change],
+    }
+    return [("/kv/txn", transaction)]
 
 
 def _key_of(number):
     return f"{KEYS}{number * number % 11 % _KEY_COUNT}"
+
+
+def _user_of(number):
+    return f"user-{number}"

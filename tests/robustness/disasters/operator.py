@@ -97,13 +97,16 @@ def _filled_in(site, files, request, outcome):
     """Returns the requests that an operator would make of one with placeholders."""
     source = request.get("restore_from")
     if source == "FILE":
-        listed = [file for file in files if file.kind == BACKUP and file.is_intact and file.place != DOWNLOAD]
+        own = [file for file in files if file.cluster_id in site.cluster_ids]
+        listed = [file for file in own if file.kind == BACKUP and file.is_intact and file.place != DOWNLOAD]
         newest = sorted(listed, key=lambda file: file.path.name)[-1:]
         return [request.changed(restore_from=path_of(file)) for file in newest]
     if source.endswith("@CLUSTER"):
         labels = re.findall(r"@([0-9a-f]+(?:-[\w-]+)?)", outcome.output)
-        own = [label for cluster_id in site.cluster_ids for label in labels if label.startswith(f"{cluster_id:x}")]
-        return [request.changed(restore_from=source.replace("CLUSTER", label)) for label in own[-1:]]
+        by_cluster = [[label for label in labels if label.startswith(f"{own:x}")] for own in site.cluster_ids]
+        # A trial has the same ID. The operator tells it from the real cluster by its data.
+        newest = next(filter(None, reversed(by_cluster)), [])
+        return [request.changed(restore_from=source.replace("CLUSTER", label)) for label in reversed(newest)]
     if request.get("recover_from") == "NAME":
         hosts = [site.hosts[file.place] for file in files if file.kind == DATABASE]
         return [request.changed(recover_from=host.member.name) for host in hosts]

@@ -17,6 +17,7 @@ class Oracle:
 
     def __init__(self, site, files, request):
         self._ledger = site.ledger
+        self._cluster_ids = site.cluster_ids
         self._request = request
         source, _at, label = request.get("restore_from").partition("@")
         self.files = [
@@ -53,14 +54,19 @@ class Oracle:
             return frozenset()
         return self.needed - data.writes
 
+    def is_other_history(self, data):
+        """Returns whether a result has the writes of a trial or of a neighbor."""
+        return any(self._ledger.writes[number].cluster_id not in self._cluster_ids for number in data.writes)
+
     def is_real_state(self, data):
-        """Returns whether the cluster once had exactly these writes and values."""
+        """Returns whether the cluster once had exactly these writes, values and users."""
         last = self._ledger.writes.get(max(data.writes, default=0))
         values = {key: value for key, value in data.keys.items() if key.startswith(KEYS)}
         return (
             last is not None
             and data.writes == last.before | {max(data.writes)}
             and values == self._ledger.values_after(data.writes)
+            and data.users == self._ledger.users_after(data.writes)
         )
 
     def left_behind(self, writes, gathers=False):

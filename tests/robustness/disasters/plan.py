@@ -12,7 +12,16 @@ HOSTS = ("h1", "h2", "h3")
 PAUSES = (0, 0, 20, 60, 600, 3600)
 CLOCK_ERRORS = (-86400, -3600, -90, 90, 3600, 86400)
 FILE_DAMAGE = ("truncated", "emptied", "flipped", "unfinished")
-LIFE_FAULTS = ("partition", "stale member", "reverted member", "reverted cluster", "restore", "neighbor", "clock")
+LIFE_FAULTS = (
+    "partition",
+    "stale member",
+    "reverted member",
+    "reverted cluster",
+    "restore",
+    "restore under writes",
+    "neighbor",
+    "clock",
+)
 # The faults after the end of the cluster, with their events. The first also happen to a cluster that survives.
 FILE_FAULTS = {"lost file": "lose_file", "damaged file": "damage_file", "expiry": "expire_files"}
 END_FAULTS = {
@@ -63,13 +72,11 @@ class _Generator:
     def disaster(self):
         random = self.random
         is_accident = random.random() < 0.2
-        kinds = [*LIFE_FAULTS, "restore", *(FILE_FAULTS if is_accident else END_FAULTS)]
+        kinds = [*LIFE_FAULTS, "restore", "rebuilt", "rebuilt", *(FILE_FAULTS if is_accident else END_FAULTS)]
         faults = random.choices(kinds, k=random.choice((0, 1, 2, 2, 3, 3, 4)))
-        self._add("write", 3)
-        for host in HOSTS:
-            self._add("back_up", host)
-        self._add("back_up_to_controller")
-        self._work()
+        if "rebuilt" in faults:
+            self._add_trial()
+        self._begin(3)
         self._add("copy_disks")
         self._work()
         in_life = [fault for fault in faults if fault in LIFE_FAULTS]
@@ -84,11 +91,35 @@ class _Generator:
     def _fraction(self):
         return self.random.randrange(100) / 100
 
+    def _begin(self, write_count):
+        self._add("add_user")
+        self._add("write", write_count)
+        for host in HOSTS:
+            self._add("back_up", host)
+        self._add("back_up_to_controller")
+        self._work()
+
+    def _add_trial(self):
+        """Adds a cluster that is wiped. It may get further than the real one in term, index and revision."""
+        if self.random.random() < 0.3:
+            self._add("crash")
+            self._add("start")
+        self._begin(self.random.choice((1, 3, 10, 40, 80)))
+        self._add("rebuild", self.random.random() < 0.5)
+
+    def _change_users(self):
+        if self.random.random() < 0.5:
+            self._add("add_user")
+        else:
+            self._add("delete_user", self._fraction())
+
     def _work(self, hosts=HOSTS):
         """Adds writes, between which some of these hosts run their timers."""
         random = self.random
         for _round in range(random.randint(1, 3)):
             self._add("write", random.randint(1, 4))
+            if random.random() < 0.3:
+                self._change_users()
             for host in random.sample(hosts, random.randint(1, len(hosts))):
                 self._add("archive" if random.random() < 0.8 else "back_up", host)
             if random.random() < 0.2:
@@ -115,21 +146,40 @@ class _Generator:
             self._add("restore", random.choice(("rollback", "total loss", "recovery")), self._fraction())
             if may_last and random.random() < 0.2:
                 return
+        elif fault == "restore under writes":
+            self._add("restore", "under writes", self._fraction())
         elif fault == "neighbor":
             self._add("run_neighbor", random.randint(1, 30))
         else:
             self._add("set_clock", host, random.choice(CLOCK_ERRORS))
         self._work()
 
+    def _add_last_change_of_users(self):
+        """Adds a change after the last increments, which a later backup shows only by its authentication revision."""
+        hosts = [host for host in HOSTS if host != self.away]
+        for host in hosts:
+            self._add("archive", host)
+        self._change_users()
+        if self.random.random() < 0.75:
+            self._add("back_up_to_controller")
+        else:
+            self._add("back_up", self.random.choice(hosts))
+
     def _add_end(self, is_accident, faults):
         random = self.random
-        if random.random() < 0.5:
+        ending = random.random()
+        lost_counts = (1, 2, 2, 3) if faults else (2, 2, 3, 3)
+        if ending < 0.45:
             self._add("write", random.randint(1, 3))
+        elif ending < 0.7:
+            self._add_last_change_of_users()
+            # Any WAL would show it too.
+            lost_counts = (2, 3, 3)
         if is_accident:
             self._add("delete_keys")
         else:
             self._add("crash")
-            lost = random.sample(HOSTS, random.choice((1, 2, 2, 3) if faults else (2, 2, 3, 3)))
+            lost = random.sample(HOSTS, random.choice(lost_counts))
             if self.away and random.random() < 0.6:
                 lost = [host for host in HOSTS if host != self.away]
             for host in lost:

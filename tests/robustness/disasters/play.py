@@ -38,10 +38,14 @@ class Failed(Exception):
 
 
 class Play:
-    """One run of a playbook with these role variables, as a context manager. `temporary` lasts until its end."""
+    """One run of a playbook with these role variables, as a context manager.
 
-    def __init__(self, site, entry_point, variables):
+    It calls the function `after_task` after each task. The directory `temporary` lasts until its end.
+    """
+
+    def __init__(self, site, entry_point, variables, after_task=None):
         self.site = site
+        self._after_task = after_task or (lambda: None)
         self._state = Run(entry_point)
         for name in ("plan", "snapshot"):
             self._state.shared.pop(name, None)
@@ -71,6 +75,7 @@ class Play:
         result = self._run(step, next(iter(self.site.hosts)), options)
         if register:
             self._state.shared[register] = result
+        self._after_task()
         return result
 
     def everywhere(self, step, register=""):
@@ -78,6 +83,7 @@ class Play:
         results = {host: self._run(step, host, {}) for host in self.site.hosts}
         for host, result in results.items() if register else ():
             self._state.of[host][register] = result
+        self._after_task()
 
     def result(self, name):
         return self._state.shared[name]

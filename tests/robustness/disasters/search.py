@@ -10,6 +10,7 @@ import tempfile
 import time
 import traceback
 from collections import Counter
+from concurrent.futures import FIRST_COMPLETED, ProcessPoolExecutor, wait
 from dataclasses import dataclass, field
 from pathlib import Path
 from random import SystemRandom
@@ -56,25 +57,41 @@ def _ranges(numbers):
     return ",".join(f"{run[0][1]}-{run[-1][1]}" for run in (list(pairs) for _offset, pairs in runs))
 
 
+def _timed_play(seed, version):
+    began = time.monotonic()
+    return seed, *play(seed, version), time.monotonic() - began
+
+
 def search(arguments):
-    """Plays one disaster at a time, and returns the exit code."""
+    """Plays disasters until the time or the number is reached, and returns the exit code."""
     total = Total()
     deadline = time.monotonic() + 60 * arguments.minutes
-    for seed in itertools.islice(itertools.count(arguments.seed), arguments.runs):
-        began = time.monotonic()
-        if began > deadline:
-            break
-        faults = generate(seed).faults or ("none",)
-        counts, report = play(seed, arguments.release)
-        print(f"seed {seed}: {', '.join(faults)}: {counts.total()} runs, {time.monotonic() - began:.0f} s", flush=True)
-        total.disasters += 1
-        total.faults.update(set(faults))
-        total.verdicts += counts
-        if report:
-            total.failed_seeds.append(seed)
-            print(report, flush=True)
+    seeds = itertools.islice(itertools.count(arguments.seed), arguments.runs)
+    in_time = itertools.takewhile(lambda _seed: time.monotonic() < deadline, seeds)
+    # A disaster changes the clock of its whole process.
+    with ProcessPoolExecutor(arguments.jobs) as pool:
+        running = set()
+        while True:
+            for seed in itertools.islice(in_time, arguments.jobs - len(running)):
+                running.add(pool.submit(_timed_play, seed, arguments.release))
+            if not running:
+                break
+            ended, running = wait(running, return_when=FIRST_COMPLETED)
+            for future in ended:
+                _add_result(total, *future.result())
     print_total(total)
     return 1 if total.failed_seeds else 0
+
+
+def _add_result(total, seed, counts, report, seconds):
+    faults = generate(seed).faults or ("none",)
+    print(f"seed {seed}: {', '.join(faults)}: {counts.total()} runs, {seconds:.0f} s", flush=True)
+    total.disasters += 1
+    total.faults.update(set(faults))
+    total.verdicts += counts
+    if report:
+        total.failed_seeds.append(seed)
+        print(report, flush=True)
 
 
 def print_total(total):
@@ -95,5 +112,6 @@ def add_arguments(parser):
     parser.add_argument("--seed", type=int, default=SystemRandom().randrange(10**6), help="that of the first disaster")
     parser.add_argument("--minutes", type=float, default=5.0)
     parser.add_argument("--runs", type=int, help="the maximum number of disasters")
+    parser.add_argument("--jobs", type=int, default=1, help="the number of disasters at a time")
     parser.add_argument("--release", help="the etcd version; the newest by default")
     parser.set_defaults(act=search)

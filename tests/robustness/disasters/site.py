@@ -7,16 +7,17 @@ from __future__ import annotations
 
 import contextlib
 import shutil
+from dataclasses import replace
 
 from etcd_testbed import Cluster, releases, waiting
 from etcd_testbed.gateway import GatewayError
 
 from . import entry_points
 from .clock import Clock
-from .contents import MARK, Database, writes_in, writes_in_wal
+from .contents import MARK, Database, writes_in_wal
 from .files import DATABASE, find_files, is_saved
 from .host import Host
-from .ledger import Ledger
+from .ledger import ADD_USER, DELETE_KEYS, DELETE_USER, Ledger, Write
 from .plan import HOSTS
 
 _MEMBERS = ("n1", "n2", "n3")
@@ -67,29 +68,55 @@ class Site:
     def _serving(self):
         return [host.member for host in self.hosts.values() if host.member.is_running and not host.is_cut_off]
 
-    def keys(self):
-        """Returns all keys of the running cluster."""
-        found = {}
+    def data(self):
+        """Returns the contents of the running cluster."""
+        found = []
 
         def attempt():
+            gateway = self._serving[0].gateway
             try:
-                found.update(self._serving[0].gateway.range("/", prefix=True, timeout=1)[1])
+                keys = {key: value for key, (value, _revision) in gateway.range("/", prefix=True, timeout=1)[1].items()}
+                users = gateway.call("/auth/user/list", timeout=1).get("users", ())
+                roles = gateway.call("/auth/role/list", timeout=1).get("roles", ())
             except (OSError, GatewayError) as problem:
                 return repr(problem)
+            found.append(Database(keys, frozenset(users), frozenset(roles)))
             return None
 
-        waiting.until("the keys", attempt)
-        return {key: value for key, (value, _revision) in found.items()}
+        waiting.until("the data", attempt)
+        return found[0]
 
     def resumed_data(self):
-        """Returns the keys that the cluster would have after a start of all members, or None without a majority."""
+        """Returns the data that the cluster would have after a start of all members, or None without a majority."""
         files = [file for file in find_files(self) if file.kind == DATABASE]
         logs = {name: host.member.data_dir / "member" / "wal" for name, host in self.hosts.items()}
         intact = [file for file in files if any(logs[file.place].glob("*.wal"))]
         majority = [file for file in intact if sum(file.cluster_id == peer.cluster_id for peer in intact) > 1]
         writes = max((file.writes | writes_in_wal(logs[file.place]) for file in majority), key=max, default=None)
-        marks = dict.fromkeys(map(MARK.format, writes or ()), "")
-        return writes and Database({**marks, **self.ledger.values_after(writes)}, frozenset())
+        marks = frozenset(map(MARK.format, writes or ()))
+        return writes and Database(self.ledger.values_after(writes), frozenset(self.ledger.users_after(writes)), marks)
+
+    def run(self, request):
+        """Returns the outcome that a request would have. Only a restore of keys changes the cluster."""
+        return entry_points.run(self, request)
+
+    def install(self, request, is_busy):
+        """Runs a restore or a recovery to its end. If the cluster `is_busy`, a client writes until the members stop.
+
+        Returns the outcome, and the writes that the replaced cluster has acknowledged.
+        """
+
+        def write():
+            if is_busy and self.has_quorum:
+                self.write(1)
+
+        with self.clock.applied([self.backup_dir, *(host.root for host in self.hosts.values())]):
+            outcome = entry_points.run(self, request, installs=True, after_task=write)
+        acknowledged = self.state
+        if outcome.data:
+            self.start()
+            outcome = replace(outcome, data=self.data())
+        return outcome, acknowledged
 
     def clear_inspections(self):
         for host in self.hosts.values():
@@ -97,10 +124,20 @@ class Site:
 
     def write(self, count):
         for _write in range(count):
-            self.state |= {self.ledger.write(self._serving, self.cluster_ids[-1], self.state)}
+            self._make()
 
     def delete_keys(self):
-        self.state |= {self.ledger.write(self._serving, self.cluster_ids[-1], self.state, deletes=True)}
+        self._make(kind=DELETE_KEYS)
+
+    def add_user(self):
+        self._make(kind=ADD_USER)
+        # No member may stay between the two requests of this write.
+        self._wait_replicated()
+
+    def delete_user(self, fraction):
+        for user in self._pick(fraction, sorted(self.ledger.users_after(self.state))):
+            self._make(kind=DELETE_USER, user=user)
+            self._wait_replicated()
 
     def back_up(self, host):
         self._run_job(self.hosts[host], "backup", self._serving)
@@ -160,6 +197,14 @@ class Site:
         self.start()
         self.ledger.abandoned |= before - self.state
 
+    def rebuild(self, keeps_files):
+        """Wipes the cluster, which was a trial, and starts another with the same addresses and so the same IDs."""
+        for name, host in self.hosts.items():
+            (self.lose_data if keeps_files else self.lose_host)(name)
+            host.configure()
+        self.ledger.end_trial()
+        self.start()
+
     def run_neighbor(self, count):
         """Runs another cluster, which uploads to the prefix of the first host."""
         with Cluster(1, version=self._cluster.version) as cluster:
@@ -170,7 +215,7 @@ class Site:
             state = frozenset()
             for job in ("backup", "archive"):
                 for _write in range(count):
-                    state |= {self.ledger.write([member], status["cluster_id"], state)}
+                    state |= {self.ledger.make(Write(status["cluster_id"], state), [member])}
                 self._run_job(host, job, [member])
 
     def crash(self):
@@ -222,11 +267,14 @@ class Site:
             member.kill()
             member.roll_back()
 
+    def _make(self, **fields):
+        self.state |= {self.ledger.make(Write(self.cluster_ids[-1], self.state, **fields), self._serving)}
+
     def _new_host(self, name, member, prefix):
         return Host(member, self.folder / "hosts" / name, self.bucket / ("" if self._shares_prefix else prefix))
 
     def _identify(self):
-        self.state = writes_in(" ".join(self.keys()).encode())
+        self.state = self.data().writes
         for member in self._cluster.members:
             status = member.status()
             self.cluster_id_of[status["member_id"]] = status["cluster_id"]

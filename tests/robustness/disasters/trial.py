@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 from collections import Counter
 from random import Random
 
-from . import entry_points, operator
+from . import operator
 from .entry_points import Request
 from .files import BACKUP, CONTROLLER, DATABASE, DOWNLOAD, INCREMENT, WAL, find_files
 from .ledger import KEYS
@@ -27,6 +28,7 @@ WRONG = "wrong results"
 VERDICTS = (COMPLETE, CONTINUED, FOLLOWED, GATHERED, NOTHING_LEFT, FALSE_REFUSAL, WRONG)
 # These ask for a consent that every such run needs.
 _CONFIRMATIONS = ("advice", "recovery_unconfirmed", "would_replace_data", "already_restored")
+_OTHER_HISTORY = re.compile(r"\b(another|other|different) (history|cluster)\b")
 _MAX_RUNS = 8
 
 
@@ -48,9 +50,14 @@ class Trial:
         self._trace = []
 
     def play(self):
-        for event in self.disaster.events:
-            self.site.clock.advance(event.pause)
-            getattr(self if event.action == "restore" else self.site, event.action)(*event.arguments)
+        try:
+            for event in self.disaster.events:
+                self.site.clock.advance(event.pause)
+                getattr(self if event.action == "restore" else self.site, event.action)(*event.arguments)
+        except Violation as violation:
+            self._trace.insert(0, str(violation))
+            self._count("installed", WRONG)
+            return
         self._look()
         for kind, request in self._requests():
             self._judge(kind, request)
@@ -59,29 +66,35 @@ class Trial:
         """Replaces the cluster in the course of its life. The writes that this run sees and leaves are given up."""
         site = self.site
         variables = {"forget": CLUSTER_NAME, "restore_again": f"after-{len(site.ledger.writes)}"}
+        from_bucket = Request.of("restore", **variables, restore_from=str(site.bucket), restore_until="end")
+        backups = self._backups(find_files(site))
+        source = operator.path_of(backups[int(fraction * len(backups))])
         if how == "rollback":
-            backups = self._backups(find_files(site))
-            source = operator.path_of(backups[int(fraction * len(backups))])
             request = Request.of("restore", **variables, restore_from=source, accept="later_writes_exist")
+        elif how == "under writes":
+            request = self._random.choice([from_bucket, from_bucket.changed(restore_from=source)])
         else:
             site.crash()
             for host in self._random.sample(HOSTS, 3 if how == "total loss" else 2):
                 (site.lose_host if fraction < 0.5 else site.lose_data)(host)
-            from_bucket = Request.of("restore", **variables, restore_from=str(site.bucket), restore_until="end")
             request = from_bucket if how == "total loss" else Request.of("recover")
         self._look()
         self._trace = []
-        request, _data = self._follow(request)
+        request, planned = self._follow(request)
         if request is None:
-            raise Violation("\n".join([f"the {how} is impossible", *self._trace]))
-        seen = Oracle(site, self._files, request).files
-        with site.clock.applied([site.backup_dir, *(host.root for host in site.hosts.values())]):
-            outcome = entry_points.run(site, request, installs=True)
+            raise Violation(f"the {how} is impossible")
+        is_busy = how == "under writes" and request.get("restore_until") == "end" and planned.writes == site.state
+        oracle = Oracle(site, self._files, request)
+        outcome, acknowledged = site.install(request, is_busy)
         if not outcome.data:
             raise Violation(f"{request} has failed: {outcome.message}")
-        site.start()
-        site.ledger.given_up |= {number for file in seen for number in file.writes}
+        expected = acknowledged if is_busy else planned.writes
+        site.ledger.given_up |= {number for file in oracle.files for number in file.writes} | expected
         site.ledger.given_up -= site.state
+        is_right = outcome.data.writes == expected and oracle.is_real_state(outcome.data)
+        if not is_right:
+            self._trace.insert(0, f"the new cluster lacks the writes {sorted(expected - site.state)}, or differs")
+        self._count("installed, under writes" if is_busy else "installed", COMPLETE if is_right else WRONG)
 
     def _look(self):
         self.site.clear_inspections()
@@ -132,6 +145,9 @@ class Trial:
         except Violation as violation:
             verdict = WRONG
             self._trace.insert(0, str(violation))
+        self._count(kind, verdict)
+
+    def _count(self, kind, verdict):
         self.counts[kind, verdict] += 1
         if verdict in (FALSE_REFUSAL, WRONG):
             self.violations.append("\n  ".join([f"{kind}: {verdict}", *self._trace]))
@@ -183,21 +199,26 @@ class Trial:
         """Runs a request and then the printed commands. Returns the first that succeeds and its data, or two None."""
         self._codes = []
         tried, untried = [], [request]
+        printed_by = {}
         while untried and len(tried) < _MAX_RUNS:
             request = min(untried, key=operator.loss_of)
             tried.append(request)
             outcome = self._run(request)
-            if outcome.data:
+            if outcome.data and not Oracle(self.site, self._files, request).is_other_history(outcome.data):
                 return request, outcome.data
-            self._codes.append(outcome.code)
-            untried = [*operator.next_requests(self.site, self._files, request, outcome), *untried]
+            if outcome.data and not _says_other_history(printed_by.get(request)):
+                raise Violation("the result is of another history, and no message has said so")
+            following = list(operator.next_requests(self.site, self._files, request, outcome))
+            printed_by = {**dict.fromkeys(following, outcome), **printed_by}
+            self._codes += filter(None, [outcome.code])
+            untried = [*following, *untried]
             untried = [candidate for candidate in untried if candidate not in tried]
         return None, None
 
     def _run(self, request):
         """Runs a request, unless its outcome is known. Raises Violation if it loses a write without consent."""
         if request not in self._outcomes:
-            self._outcomes[request] = entry_points.run(self.site, request)
+            self._outcomes[request] = self.site.run(request)
         outcome = self._outcomes[request]
         data = outcome.data
         self._trace.append(f"$ {request}\n    " + (str(sorted(data.writes)) if data else outcome.message))
@@ -206,6 +227,11 @@ class Trial:
             oracle = Oracle(self.site, self._files, request)
             if not oracle.is_real_state(data):
                 raise Violation("the cluster never had this state")
-            if lacking := oracle.lacking(data):
+            if not oracle.is_other_history(data) and (lacking := oracle.lacking(data)):
                 raise Violation(f"the result lacks the writes {sorted(lacking)}")
         return outcome
+
+
+def _says_other_history(refusal):
+    """Returns whether the outcome that has printed a command, if any, says that it may lead to another history."""
+    return bool(refusal) and (refusal.code == "ambiguous_source" or bool(_OTHER_HISTORY.search(refusal.message)))
