@@ -62,10 +62,10 @@ def run(site, request, installs=False, after_task=None):
     """Runs an entry point. Unless it `installs` the result on the hosts, or restores keys, it changes nothing."""
     variables = dict(request.variables)
     backups = set(site.backup_dir.iterdir())
-    playbook = request.entry_point if request.entry_point in _PLAYBOOKS else "status"
+    playbook = request.entry_point if request.entry_point in PLAYBOOKS else "status"
     with Play(site, playbook, variables, after_task) as play, _captured() as output:
         try:
-            outcome = {**_PLAYBOOKS, **_TASKS}[request.entry_point](play, variables)
+            outcome = {**PLAYBOOKS, **_TASKS}[request.entry_point](play, variables)
             if installs:
                 _install(play)
         except Failed as failed:
@@ -213,7 +213,7 @@ def _accepted(variables):
     return variables["accept"].split(",") if "accept" in variables else []
 
 
-_PLAYBOOKS = {"restore": _restore, "recover": _recover, "status": _status, "restore_keys": _restore_keys}
+PLAYBOOKS = {"restore": _restore, "recover": _recover, "status": _status, "restore_keys": _restore_keys}
 _TASKS = {
     "drill": _drill,
     "etcd_data_dir_snapshot": _save_data_dir,

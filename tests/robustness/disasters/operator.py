@@ -106,7 +106,11 @@ def _filled_in(site, files, request, outcome):
         by_cluster = [[label for label in labels if label.startswith(f"{own:x}")] for own in site.cluster_ids]
         # A trial has the same ID. The operator tells it from the real cluster by its data.
         newest = next(filter(None, reversed(by_cluster)), [])
-        return [request.changed(restore_from=source.replace("CLUSTER", label)) for label in reversed(newest)]
+        sources = [source.replace("CLUSTER", label) for label in reversed(newest)]
+        listed = {command.get("restore_from"): command for command in _printed(outcome.output)}
+        if request.entry_point == "restore":
+            return [listed[named] for named in sources]
+        return [request.changed(restore_from=named) for named in sources]
     if request.get("recover_from") == "NAME":
         hosts = [site.hosts[file.place] for file in files if file.kind == DATABASE]
         return [request.changed(recover_from=host.member.name) for host in hosts]

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from .files import BACKUP, DATABASE, DOWNLOAD, INCREMENT, WAL
-from .ledger import KEYS
+from .ledger import KEYS, TRIAL
 
 
 class Oracle:
@@ -20,9 +20,10 @@ class Oracle:
         self._cluster_ids = site.cluster_ids
         self._request = request
         source, _at, label = request.get("restore_from").partition("@")
-        self.files = [
-            file for file in files if file.cluster_id in site.cluster_ids and _can_see(site, request, source, file)
-        ]
+        visible = [file for file in files if _can_see(site, request, source, file)]
+        self.files = [file for file in visible if file.cluster_id in site.cluster_ids]
+        self._of_trial = [file for file in visible if file.cluster_id == TRIAL]
+        self._has_wrong_clock = any(host.clock_error for host in site.hosts.values())
         self._named = [file for file in self.files if file.kind == BACKUP and file.path.name == source.split("/")[-1]]
         counted = self.files
         if label:
@@ -78,17 +79,29 @@ class Oracle:
         better = [state & self.needed for state in self._reachable(gathers) if state & self.needed > have]
         return max(better, key=len, default=have) - have
 
-    def can_be_complete(self):
-        """Returns whether the request's own source leads to all needed writes."""
+    def own_writes(self):
+        """Returns the needed writes of the latest state to which the request's own source leads, or None if to none."""
         request = self._request
         if self._named and not request.get("restore_until"):
-            return self.needed <= self._named[0].writes
+            return self.needed & self._named[0].writes
         source = request.get("restore_from")
         bases = [file for file in self._named if str(file.path) == source or file.place != DOWNLOAD] or self._named
         if not bases:
-            is_base = (lambda file: file.place == DOWNLOAD) if source else (lambda file: file.kind == DATABASE)
+            is_base = (lambda file: file.place == DOWNLOAD) if source else (lambda file: file.kind in (DATABASE, WAL))
             bases = list(filter(is_base, self.files))
-        return any(self.needed <= state for state in self._reachable(gathers=False, bases=bases))
+        states = [state & self.needed for state in self._reachable(gathers=False, bases=bases)]
+        return max(states, key=lambda state: max(state, default=0), default=None)
+
+    def is_beyond_doubt(self):
+        """Returns whether the request's own source has every needed write, and nothing visible could hide another.
+
+        A damaged file of the cluster hides none, because its name shows its writes, which are then needed.
+        """
+        with_wal = {file.place for file in self.files if file.kind == WAL}
+        lacks_wal = any(file.kind == DATABASE and file.place not in with_wal for file in self.files)
+        # Only its content or its time tells a trial's file from a later one.
+        may_be_later = any(not file.is_intact or self._has_wrong_clock for file in self._of_trial)
+        return self.own_writes() == self.needed and not (self.forked or lacks_wal or may_be_later)
 
     def _reachable(self, gathers, bases=None):
         intact = [file for file in self.files if file.is_intact]
@@ -96,6 +109,8 @@ class Oracle:
         for base in intact if bases is None else filter(intact.__contains__, bases):
             if base.kind == DATABASE:
                 yield self._continued(base, base.writes, [wal for wal in wals if wal.place == base.place])
+            elif base.kind == WAL and not self._ledger.writes[min(base.writes)].before:
+                yield self._continued(base, frozenset(), [base])
             elif base.kind == BACKUP:
                 increments = [file for file in intact if file.kind == INCREMENT]
                 archived = self._continued(

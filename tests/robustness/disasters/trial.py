@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import re
 import shutil
 from collections import Counter
 from random import Random
@@ -17,6 +16,7 @@ from .ledger import KEYS
 from .oracle import Oracle
 from .plan import HOSTS
 from .play import CLUSTER_NAME
+from .pursuit import CONFIRMATIONS, Pursuit, Violation
 
 COMPLETE = "complete"
 CONTINUED = "after a fork"
@@ -24,20 +24,14 @@ FOLLOWED = "refused and followed"
 GATHERED = "files gathered"
 NOTHING_LEFT = "nothing left"
 FALSE_REFUSAL = "false refusals"
+SECOND_REFUSAL = "second refusals"
 WRONG = "wrong results"
-VERDICTS = (COMPLETE, CONTINUED, FOLLOWED, GATHERED, NOTHING_LEFT, FALSE_REFUSAL, WRONG)
-# These ask for a consent that every such run needs.
-_CONFIRMATIONS = ("advice", "recovery_unconfirmed", "would_replace_data", "already_restored")
-_OTHER_HISTORY = re.compile(r"\b(another|other|different) (history|cluster)\b")
-_MAX_RUNS = 8
-
-
-class Violation(Exception):
-    pass
+_FAILURES = (FALSE_REFUSAL, SECOND_REFUSAL, WRONG)
+VERDICTS = (COMPLETE, CONTINUED, FOLLOWED, GATHERED, NOTHING_LEFT, *_FAILURES)
 
 
 class Trial:
-    """`counts` has the verdicts by kind of run, and `violations` describes each false refusal and wrong result."""
+    """`counts` has the verdicts by kind of run, and `violations` describes each failure."""
 
     def __init__(self, disaster, site):
         self.disaster = disaster
@@ -47,7 +41,7 @@ class Trial:
         self._random = Random(disaster.seed)
         self._outcomes = {}
         self._files = []
-        self._trace = []
+        self._pursuit = None
 
     def play(self):
         try:
@@ -55,8 +49,7 @@ class Trial:
                 self.site.clock.advance(event.pause)
                 getattr(self if event.action == "restore" else self.site, event.action)(*event.arguments)
         except Violation as violation:
-            self._trace.insert(0, str(violation))
-            self._count("installed", WRONG)
+            self._count("installed", WRONG, violation)
             return
         self._look()
         for kind, request in self._requests():
@@ -79,8 +72,7 @@ class Trial:
                 (site.lose_host if fraction < 0.5 else site.lose_data)(host)
             request = from_bucket if how == "total loss" else Request.of("recover")
         self._look()
-        self._trace = []
-        request, planned = self._follow(request)
+        request, planned = self._new_pursuit().follow(request)
         if request is None:
             raise Violation(f"the {how} is impossible")
         is_busy = how == "under writes" and request.get("restore_until") == "end" and planned.writes == site.state
@@ -92,9 +84,8 @@ class Trial:
         site.ledger.given_up |= {number for file in oracle.files for number in file.writes} | expected
         site.ledger.given_up -= site.state
         is_right = outcome.data.writes == expected and oracle.is_real_state(outcome.data)
-        if not is_right:
-            self._trace.insert(0, f"the new cluster lacks the writes {sorted(expected - site.state)}, or differs")
-        self._count("installed, under writes" if is_busy else "installed", COMPLETE if is_right else WRONG)
+        cause = f"the new cluster lacks the writes {sorted(expected - site.state)}, or differs"
+        self._count("installed, under writes" if is_busy else "installed", COMPLETE if is_right else WRONG, cause)
 
     def _look(self):
         self.site.clear_inspections()
@@ -105,11 +96,14 @@ class Trial:
         own = [file for file in files if file.kind == BACKUP and file.cluster_id in self.site.cluster_ids]
         return sorted((file for file in own if file.is_intact), key=lambda file: (max(file.writes), file.place))
 
+    def _forget(self):
+        return {"forget": CLUSTER_NAME} if self.site.has_former_member else {}
+
     def _requests(self):
         """Yields each kind of run that the disaster leaves possible, with its request."""
         site = self.site
         backups = self._backups(self._files)
-        forget = {"forget": CLUSTER_NAME} if site.has_former_member else {}
+        forget = self._forget() if self._random.random() < 0.7 else {}
         # Nothing shows that the files in a bucket are all of the wrong cluster.
         if any(file.place == DOWNLOAD and file.cluster_id in site.cluster_ids for file in self._files):
             latest = {"restore_from": str(site.bucket), "restore_until": "end"}
@@ -139,51 +133,73 @@ class Trial:
         return choices and [choices[-1] if self._random.random() < 0.5 else self._random.choice(choices)]
 
     def _judge(self, kind, request):
-        self._trace = []
+        pursuit = self._new_pursuit()
+        verdict_of = self._key_verdict if request.entry_point == "restore_keys" else self._verdict
         try:
-            verdict = self._key_verdict(request) if kind == "restore_keys" else self._verdict(request)
+            verdict = verdict_of(pursuit, request)
         except Violation as violation:
-            verdict = WRONG
-            self._trace.insert(0, str(violation))
-        self._count(kind, verdict)
+            self._count(kind, WRONG, violation)
+        else:
+            self._count(kind, verdict)
 
-    def _count(self, kind, verdict):
+    def _new_pursuit(self):
+        self._pursuit = Pursuit(self.site, self._files, self._run)
+        return self._pursuit
+
+    def _count(self, kind, verdict, cause=""):
+        """Counts the verdict on the last pursuit, and describes a failure."""
+        if self._pursuit.incomplete and verdict not in _FAILURES:
+            verdict = SECOND_REFUSAL
+            cause = f"this printed command lacks a confirmation: {self._pursuit.incomplete[0]}"
         self.counts[kind, verdict] += 1
-        if verdict in (FALSE_REFUSAL, WRONG):
-            self.violations.append("\n  ".join([f"{kind}: {verdict}", *self._trace]))
+        if verdict in _FAILURES:
+            self.violations.append("\n  ".join(filter(None, [f"{kind}: {verdict}", str(cause), *self._pursuit.trace])))
 
-    def _verdict(self, request):
-        oracle = Oracle(self.site, self._files, request)
-        _last, data = self._follow(request)
-        refusals = [code for code in self._codes if code not in _CONFIRMATIONS]
+    def _verdict(self, pursuit, request):
+        # The operator confirms the replacement of the members' data as soon as a run asks for that.
+        confirmed = request.changed(**self._forget()) if request.entry_point == "restore" else request
+        oracle = Oracle(self.site, self._files, confirmed)
+        _last, data = pursuit.follow(request)
         writes = data.writes if data else frozenset()
         if left := oracle.left_behind(writes):
             raise Violation(f"the printed commands leave the writes {sorted(left)} behind")
+        if left := (oracle.own_writes() or frozenset()) - writes:
+            raise Violation(f"the printed command lacks the writes {sorted(left)}, which the refused one would keep")
+        refusals = set(pursuit.codes) - self._expected_codes()
         if oracle.left_behind(writes, gathers=True):
-            _last, data = self._follow(self._gather(oracle.files))
+            _last, data = pursuit.follow(self._gather(oracle.files))
             if left := oracle.left_behind(data.writes if data else frozenset(), gathers=True):
                 raise Violation(f"the gathered files leave the writes {sorted(left)} behind")
             return GATHERED
         if not data:
             return NOTHING_LEFT
-        if refusals and not self.disaster.faults and request.entry_point != "status" and oracle.can_be_complete():
+        if refusals and request.entry_point != "status" and oracle.is_beyond_doubt():
             return FALSE_REFUSAL
         if refusals:
             return FOLLOWED
         return CONTINUED if oracle.forked else COMPLETE
 
-    def _key_verdict(self, request):
+    def _expected_codes(self):
+        """Returns the codes with which a run may end although its source has every write."""
+        codes = {"advice", *CONFIRMATIONS}
+        if len({file.cluster_id for file in self._files if file.place == DOWNLOAD}) > 1:
+            codes.add("ambiguous_source")
+        if self.site.resumed_data():
+            codes.add("quorum_can_return")
+        return codes
+
+    def _key_verdict(self, pursuit, request):
         ledger = self.site.ledger
         expected = ledger.values_after(ledger.writes[max(self.site.state)].before)
         named = next(file for file in self._files if operator.path_of(file) == request.get("restore_from"))
-        _last, data = self._follow(request)
+        _last, data = pursuit.follow(request)
         restored = data and {key: value for key, value in data.keys.items() if key.startswith(KEYS)}
         if restored != expected:
             raise Violation(f"the keys are {restored}, and were {expected}")
-        if not self._codes:
+        if not pursuit.codes:
             return COMPLETE
-        is_needless = not self.disaster.faults and ledger.values_after(named.writes) == expected
-        return FALSE_REFUSAL if is_needless else FOLLOWED
+        may_hide_put = ledger.abandoned or not all(file.is_intact for file in self._files)
+        return FALSE_REFUSAL if ledger.values_after(named.writes) == expected and not may_hide_put else FOLLOWED
 
     def _gather(self, files):
         """Copies the backups and increments of all places to one directory, and returns the request to restore it."""
@@ -195,43 +211,8 @@ class Trial:
         self._outcomes = {key: outcome for key, outcome in self._outcomes.items() if str(directory) not in str(key)}
         return Request.of("restore", restore_from=str(directory), restore_until="end", forget=CLUSTER_NAME)
 
-    def _follow(self, request):
-        """Runs a request and then the printed commands. Returns the first that succeeds and its data, or two None."""
-        self._codes = []
-        tried, untried = [], [request]
-        printed_by = {}
-        while untried and len(tried) < _MAX_RUNS:
-            request = min(untried, key=operator.loss_of)
-            tried.append(request)
-            outcome = self._run(request)
-            if outcome.data and not Oracle(self.site, self._files, request).is_other_history(outcome.data):
-                return request, outcome.data
-            if outcome.data and not _says_other_history(printed_by.get(request)):
-                raise Violation("the result is of another history, and no message has said so")
-            following = list(operator.next_requests(self.site, self._files, request, outcome))
-            printed_by = {**dict.fromkeys(following, outcome), **printed_by}
-            self._codes += filter(None, [outcome.code])
-            untried = [*following, *untried]
-            untried = [candidate for candidate in untried if candidate not in tried]
-        return None, None
-
     def _run(self, request):
-        """Runs a request, unless its outcome is known. Raises Violation if it loses a write without consent."""
+        """Runs a request, unless its outcome is known."""
         if request not in self._outcomes:
             self._outcomes[request] = self.site.run(request)
-        outcome = self._outcomes[request]
-        data = outcome.data
-        self._trace.append(f"$ {request}\n    " + (str(sorted(data.writes)) if data else outcome.message))
-        self._trace += [f"  {line.strip()}" for line in outcome.output.splitlines() if "ansible-playbook" in line]
-        if data and request.entry_point != "restore_keys":
-            oracle = Oracle(self.site, self._files, request)
-            if not oracle.is_real_state(data):
-                raise Violation("the cluster never had this state")
-            if not oracle.is_other_history(data) and (lacking := oracle.lacking(data)):
-                raise Violation(f"the result lacks the writes {sorted(lacking)}")
-        return outcome
-
-
-def _says_other_history(refusal):
-    """Returns whether the outcome that has printed a command, if any, says that it may lead to another history."""
-    return bool(refusal) and (refusal.code == "ambiguous_source" or bool(_OTHER_HISTORY.search(refusal.message)))
+        return self._outcomes[request]
