@@ -10,6 +10,7 @@ import shutil
 import tempfile
 from types import SimpleNamespace
 
+from ansible.parsing.dataloader import DataLoader
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice
 from ansible_collections.quorum.etcd.plugins.plugin_utils._staging import Staging
@@ -22,7 +23,7 @@ class _LocalTransfers:
         # Only the advice for a playbook keeps its commands.
         self.context = advice.PLAYBOOK
         self._task = SimpleNamespace(args=arguments, check_mode=False, delegate_to=None)
-        self._loader = None
+        self._loader = DataLoader()
         shell = SimpleNamespace(tmpdir=tempfile.mkdtemp(prefix="ansible-tmp-", dir=temporary), join_path=os.path.join)
         self._connection = SimpleNamespace(_shell=shell, fetch_file=shutil.copyfile)
 

@@ -15,34 +15,44 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive im
 
 # No disaster lasts that long, so it has ended before the real time.
 _START = -7 * 86400
+_real_time = time.time
 
 
 class Clock:
     def __init__(self):
         self._shift = _START
+        # The kernel's clock for files is coarse.
+        self._began = _real_time() - 1
+
+    @property
+    def now(self):
+        return _real_time() + self._shift
 
     def advance(self, seconds):
         self._shift += seconds
 
+    def stamp(self, directories, error=0):
+        """Gives the simulated time, plus `error`, to the files in `directories` that still have the real one."""
+        for path in (path for directory in directories for path in directory.rglob("*")):
+            # A running member deletes files.
+            with contextlib.suppress(FileNotFoundError):
+                os.utime(path, (self._mtime(path, error),) * 2)
+
     @contextlib.contextmanager
     def applied(self, directories, error=0):
         """Gives the simulated time, plus `error`, to this process and to the files that it writes in `directories`."""
-        real_time, real_mtime = time.time, os.path.getmtime
-        # The kernel's clock for files is coarse.
-        began = real_time() - 1
-        shift = self._shift + error
 
         def now():
-            return real_time() + shift
-
-        def mtime(path):
-            modified = real_mtime(path)
-            return modified + shift if modified > began else modified
+            return self.now + error
 
         # The archive detects a step of the clock by the monotonic time, which the test bed's threads need unchanged.
         in_archive = SimpleNamespace(time=now, monotonic=lambda: time.monotonic() + self._shift, sleep=time.sleep)
         archive_clock = mock.patch.object(capture, "time", in_archive)
-        with mock.patch("time.time", now), mock.patch("os.path.getmtime", mtime), archive_clock:
+        file_clock = mock.patch("os.path.getmtime", lambda path: self._mtime(path, error))
+        with mock.patch("time.time", now), file_clock, archive_clock:
             yield
-        for path in (path for directory in directories for path in directory.rglob("*")):
-            os.utime(path, (mtime(path),) * 2)
+        self.stamp(directories, error)
+
+    def _mtime(self, path, error):
+        modified = os.stat(path).st_mtime
+        return modified + self._shift + error if modified > self._began else modified

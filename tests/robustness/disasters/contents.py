@@ -13,6 +13,8 @@ from typing import NamedTuple
 
 # Every write also puts a key with its number. A change of users adds such a role instead.
 MARK = "/written/{:05}"
+# A key with a lease, by its TTL.
+LEASED = "/leased/{}"
 _MARK = re.compile(rb"/written/(\d{5})")
 _PAGE_HEADER = 16
 _BRANCH = 1
@@ -30,6 +32,15 @@ class Database(NamedTuple):
     @property
     def writes(self):
         return writes_in(" ".join([*self.keys, *self.roles]).encode())
+
+    @property
+    def lease_ttls(self):
+        prefix = LEASED.format("")
+        return frozenset(int(key.removeprefix(prefix)) for key in self.keys if key.startswith(prefix))
+
+    def without_leases_below(self, min_ttl):
+        revoked = {LEASED.format(ttl) for ttl in self.lease_ttls if ttl < min_ttl}
+        return self._replace(keys={key: value for key, value in self.keys.items() if key not in revoked})
 
 
 def writes_in(data):

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import io
+import re
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from unittest import mock
@@ -102,7 +103,11 @@ def _restore(play, _variables):
     play.once("replay.apply", "snapshot")
     plan = play.once("plan.cluster", "plan")
     source = play.once("snapshot_files.fetch", "snapshot")
-    return Outcome(read_database(source["file"]) if plan["restore"] else play.site.data())
+    return Outcome(_as_planned(source["file"], plan) if plan["restore"] else play.site.data())
+
+
+def _as_planned(snapshot, plan):
+    return read_database(snapshot).without_leases_below(plan["min_lease_ttl"])
 
 
 def _recover(play, _variables):
@@ -112,8 +117,7 @@ def _recover(play, _variables):
     if play.once("recover.plan_recovery", "recovery")["action"] != "recover":
         return _start(play, {})
     saved = play.once("recover.save_survivor", "snapshot", is_trial=True)
-    play.once("plan.cluster", "plan")
-    return Outcome(read_database(saved["file"]))
+    return Outcome(_as_planned(saved["file"], play.once("plan.cluster", "plan")))
 
 
 def _install(play):
@@ -179,6 +183,8 @@ def _drill(play, variables):
     output = play.temporary / "drilled.db"
     options = {_DRILL_OPTIONS[name]: value for name, value in variables.items() if name in _DRILL_OPTIONS}
     arguments = {**options, "replay_with": str(play.site.binary), "output": str(output)}
+    if play.site.identity:
+        arguments["identity"] = play.site.identity
     _require_success(run_drill(arguments, play.temporary))
     return Outcome(read_database(output))
 
@@ -206,7 +212,10 @@ def _restore_data_dir(play, variables):
         "accept": _accepted(variables),
     }
     _call(play, "h1", Call(restore_member, **arguments))
-    return Outcome(read_database(play.temporary / "data" / "member" / "snap" / "db"))
+    database = play.temporary / "data" / "member" / "snap" / "db"
+    # etcd revokes the leases when it starts. The record of the origin says which.
+    limits = re.findall(rb'"min_lease_ttl": (\d+)', database.read_bytes())
+    return Outcome(read_database(database).without_leases_below(max(map(int, limits), default=0)))
 
 
 def _accepted(variables):

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -13,11 +14,13 @@ from .ledger import TRIAL
 
 BACKUP, INCREMENT, DATABASE, WAL = "backup", "increment", "database", "wal"
 DOWNLOAD, CONTROLLER = "download", "controller"
+# The place of another tool's snapshots, which only a run that names one can find.
+ELSEWHERE = "elsewhere"
 
 
 @dataclass(frozen=True)
 class File:
-    """A file in a `place`: the download, the controller or a host. A damaged one has the writes that it once had."""
+    """A file in a `place`, which is one of the above or a host. A damaged one has the writes that it once had."""
 
     kind: str
     place: str
@@ -25,25 +28,41 @@ class File:
     cluster_id: int
     writes: frozenset[int]
     is_intact: bool = True
+    saved_at: float = 0
 
 
 def is_saved(path):
-    return path.suffix in (".db", ".increment")
+    return _suffix(path) in (".db", ".increment")
+
+
+def _suffix(path):
+    return Path(path.name.removesuffix(".age")).suffix
+
+
+def _plain(site, path):
+    """Returns the path of a file's content, which is a decrypted copy if the file is encrypted."""
+    if path.suffix != ".age":
+        return path
+    copy = site.folder / "decrypted" / path.stem
+    if not copy.exists():
+        copy.parent.mkdir(exist_ok=True)
+        subprocess.run(["age", "--decrypt", "--identity", site.key.identity, "--output", copy, path], check=True)
+    return copy
 
 
 def find_files(site):
     """Returns the files of all clusters that have a write. A database whose content is destroyed shows none."""
-    directories = {DOWNLOAD: site.bucket, CONTROLLER: site.backup_dir}
-    directories.update({name: host.jobs.backups for name, host in site.hosts.items()})
+    directories = {DOWNLOAD: site.bucket, CONTROLLER: site.backup_dir, ELSEWHERE: site.elsewhere}
+    directories.update({name: host.backup_dir for name, host in site.hosts.items()})
     files = []
     for place, directory in directories.items():
         for path in sorted(directory.rglob("*")):
             if path in site.damaged:
                 files.append(replace(site.damaged[path], path=path, is_intact=False))
-            elif path.suffix == ".db":
+            elif _suffix(path) == ".db":
                 files.append(_database_file(site, BACKUP, place, path))
-            elif path.suffix == ".increment":
-                files += _log_file(site, INCREMENT, place, path, writes_in_increment(path))
+            elif _suffix(path) == ".increment":
+                files += _log_file(site, INCREMENT, place, path, writes_in_increment(_plain(site, path)))
     for name, host in site.hosts.items():
         member = host.member.data_dir / "member"
         database = member / "snap" / "db"
@@ -54,12 +73,12 @@ def find_files(site):
 
 
 def _database_file(site, kind, place, path):
-    database = read_database(path)
-    of_last_write = site.ledger.writes[max(database.writes)].cluster_id if database.writes else 0
-    if of_last_write == TRIAL:
-        return File(kind, place, path, TRIAL, database.writes)
-    # The result of a replay has a member of its own.
-    return File(kind, place, path, site.cluster_id_of.get(max(database.member_ids), of_last_write), database.writes)
+    database = read_database(_plain(site, path))
+    cluster_id = site.ledger.writes[max(database.writes)].cluster_id if database.writes else 0
+    if cluster_id != TRIAL:
+        # The result of a replay has a member of its own.
+        cluster_id = site.cluster_id_of.get(max(database.member_ids), cluster_id)
+    return File(kind, place, path, cluster_id, database.writes, saved_at=path.stat().st_mtime)
 
 
 def _log_file(site, kind, place, path, writes):

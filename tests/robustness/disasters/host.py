@@ -32,13 +32,14 @@ class Host:
     `inspections` keeps the results of host_info, which would take a third of the time. Clear it after a change.
     """
 
-    def __init__(self, member, root, prefix):
+    def __init__(self, member, root, prefix, recipients):
         self.member = member
         self.root = root
         self.clock_error = 0
         self.is_cut_off = False
         self.inspections = {}
         self._prefix = prefix
+        self._recipients = recipients
         self._programs = root.with_name("programs")
         for directory in (prefix, self._programs):
             directory.mkdir(parents=True, exist_ok=True)
@@ -52,12 +53,18 @@ class Host:
     def is_configured(self):
         return (self.root / "etc").exists()
 
+    @property
+    def backup_dir(self):
+        return self.jobs.backups
+
     def reinstall(self):
         """Deletes all files but the member's data."""
         shutil.rmtree(self.root, ignore_errors=True)
         data_dir = self.member.data_dir
         upload = ["cp", "{path}", f"{self._prefix}/{{name}}"]
-        self.jobs = ArchivingHost(self.root, {}, data_dir, offsite_command=upload, keep=3, wal_dir="")
+        self.jobs = ArchivingHost(
+            self.root, {}, data_dir, offsite_command=upload, keep=3, wal_dir="", recipients=self._recipients
+        )
         self.jobs.settings["data_dir"] = str(data_dir)
         # All hosts have the same paths, and the controller has none of them.
         self._paths = {

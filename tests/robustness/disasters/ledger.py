@@ -10,38 +10,44 @@ from dataclasses import dataclass, replace
 from etcd_testbed import waiting
 from etcd_testbed.gateway import GatewayError, encoded
 
-from .contents import MARK
+from .contents import LEASED, MARK
 
 KEYS = "/app/"
 # The kinds of writes. DELETE_KEYS deletes all `KEYS`, and a change of users leaves the revision as it is.
-PUT, DELETE_KEYS, ADD_USER, DELETE_USER = "put", "delete keys", "add user", "delete user"
+PUT, DELETE_KEYS, LEASE, ADD_USER, DELETE_USER = "put", "delete keys", "lease", "add user", "delete user"
 # Stands for the ID of a wiped cluster, whose real ID another one has now.
 TRIAL = -1
 _KEY_COUNT = 7
 # etcd's answers to a request that an earlier attempt has applied.
-_ALREADY_APPLIED = ("already exists", "user name not found")
+_ALREADY_APPLIED = ("already exists", "user name not found", "member not found")
 
 
 @dataclass(frozen=True)
 class Write:
-    """A write to the cluster `cluster_id`, which had the writes `before`. DELETE_USER names its `user`."""
+    """A write to the cluster `cluster_id`, which had the writes `before`. DELETE_USER has a `user`, LEASE a `ttl`."""
 
     cluster_id: int
     before: frozenset[int]
+    time: float
     kind: str = PUT
     user: str = ""
+    ttl: int = 0
 
 
 class Ledger:
     """The acknowledged `writes` by number.
 
     `given_up` are those whose loss an earlier restore has confirmed, and `abandoned` those that a revert has undone.
+    `revoked_ttls` are those of the leases that an earlier restore has revoked. `current_until` has the last time at
+    which a cluster with quorum had a state.
     """
 
     def __init__(self):
         self.writes = {}
         self.given_up = set()
         self.abandoned = set()
+        self.revoked_ttls = set()
+        self.current_until = {}
 
     def make(self, write, members):
         """Repeats a write until one of these members acknowledges it, and returns its number."""
@@ -101,11 +107,15 @@ def _requests(number, write):
     change = {"request_put": {"key": encoded(_key_of(number)), "value": encoded(str(number))}}
     if write.kind == DELETE_KEYS:
         change = {"request_delete_range": {"key": encoded(KEYS), "range_end": encoded(KEYS[:-1] + "0")}}
+    grants = []
+    if write.kind == LEASE:
+        grants = [("/lease/grant", {"ID": number, "TTL": write.ttl})]
+        change = {"request_put": {"key": encoded(LEASED.format(write.ttl)), "lease": number}}
     transaction = {
         "compare": [{"key": encoded(mark), "target": "VERSION", "version": 0}],
         "success": [{"request_put": {"key": encoded(mark)}}, change],
     }
-    return [("/kv/txn", transaction)]
+    return [*grants, ("/kv/txn", transaction)]
 
 
 def _key_of(number):

@@ -15,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.remedy 
 from .entry_points import LISTED, Request
 from .files import BACKUP, CONTROLLER, DATABASE, DOWNLOAD
 from .host import BACKUP_DIR
+from .plan import HOSTS
 
 # These start the stopped members.
 _STARTS = ("deploy", "restart", "start")
@@ -27,7 +28,7 @@ _WORDED = {
 
 def path_of(file):
     """Returns the path of a backup on its machine."""
-    return str(file.path) if file.place in (DOWNLOAD, CONTROLLER) else f"{BACKUP_DIR}/{file.path.name}"
+    return str(file.path) if file.place not in HOSTS else f"{BACKUP_DIR}/{file.path.name}"
 
 
 def loss_of(request):
@@ -98,12 +99,16 @@ def _filled_in(site, files, request, outcome):
     source = request.get("restore_from")
     if source == "FILE":
         own = [file for file in files if file.cluster_id in site.cluster_ids]
-        listed = [file for file in own if file.kind == BACKUP and file.is_intact and file.place != DOWNLOAD]
+        listed = [file for file in own if file.kind == BACKUP and file.is_intact and file.place in (CONTROLLER, *HOSTS)]
         newest = sorted(listed, key=lambda file: file.path.name)[-1:]
         return [request.changed(restore_from=path_of(file)) for file in newest]
     if source.endswith("@CLUSTER"):
         labels = re.findall(r"@([0-9a-f]+(?:-[\w-]+)?)", outcome.output)
-        by_cluster = [[label for label in labels if label.startswith(f"{own:x}")] for own in site.cluster_ids]
+        directory = source.removesuffix("@CLUSTER")
+        backups = [file for file in files if file.kind == BACKUP and file.is_intact]
+        usable = {file.cluster_id for file in backups if file.place == DOWNLOAD or directory != str(site.bucket)}
+        cluster_ids = sorted(site.cluster_ids, key=usable.__contains__)
+        by_cluster = [[label for label in labels if label.startswith(f"{own:x}")] for own in cluster_ids]
         # A trial has the same ID. The operator tells it from the real cluster by its data.
         newest = next(filter(None, reversed(by_cluster)), [])
         sources = [source.replace("CLUSTER", label) for label in reversed(newest)]

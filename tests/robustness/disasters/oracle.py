@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .files import BACKUP, DATABASE, DOWNLOAD, INCREMENT, WAL
+from .files import BACKUP, DATABASE, DOWNLOAD, ELSEWHERE, INCREMENT, WAL
 from .ledger import KEYS, TRIAL
 
 
@@ -23,7 +23,7 @@ class Oracle:
         visible = [file for file in files if _can_see(site, request, source, file)]
         self.files = [file for file in visible if file.cluster_id in site.cluster_ids]
         self._of_trial = [file for file in visible if file.cluster_id == TRIAL]
-        self._has_wrong_clock = any(host.clock_error for host in site.hosts.values())
+        self._has_wrong_clock = site.largest_clock_error > 0
         self._named = [file for file in self.files if file.kind == BACKUP and file.path.name == source.split("/")[-1]]
         counted = self.files
         if label:
@@ -128,10 +128,12 @@ class Oracle:
 
 
 def _can_see(site, request, source, file):
+    if file.place == ELSEWHERE:
+        return str(file.path) == source
     if request.entry_point == "etcd_data_dir_snapshot":
         return file.place == request.get("host") and file.kind in (DATABASE, WAL)
     if request.entry_point in ("drill", "etcd_snapshot_restore"):
-        return file.place == DOWNLOAD
+        return file.place == DOWNLOAD and source.startswith(str(site.bucket))
     return file.place != DOWNLOAD or source.startswith(str(site.bucket))
 
 

@@ -11,10 +11,12 @@ from random import Random
 HOSTS = ("h1", "h2", "h3")
 PAUSES = (0, 0, 20, 60, 600, 3600)
 CLOCK_ERRORS = (-86400, -3600, -90, 90, 3600, 86400)
+LEASE_TTLS = (900, 2400, 3 * 3600, 8 * 3600, 30 * 86400)
 FILE_DAMAGE = ("truncated", "emptied", "flipped", "unfinished")
 LIFE_FAULTS = (
     "partition",
     "stale member",
+    "removed member",
     "reverted member",
     "reverted cluster",
     "restore",
@@ -22,6 +24,12 @@ LIFE_FAULTS = (
     "neighbor",
     "clock",
 )
+# The faults that take a member away, with the events that begin and end them.
+_ABSENCES = {
+    "partition": ("cut_off", "bring_back"),
+    "stale member": ("stop", "bring_back"),
+    "removed member": ("remove_member", "add_member"),
+}
 # The faults after the end of the cluster, with their events. The first also happen to a cluster that survives.
 FILE_FAULTS = {"lost file": "lose_file", "damaged file": "damage_file", "expiry": "expire_files"}
 END_FAULTS = {
@@ -55,6 +63,7 @@ class Disaster:
     faults: tuple[str, ...]
     shares_prefix: bool
     is_accident: bool
+    is_encrypted: bool
     events: tuple[Event, ...]
 
 
@@ -83,7 +92,14 @@ class _Generator:
         for number, fault in enumerate(in_life, 1):
             self._add_life_fault(fault, may_last=number == len(in_life) and not is_accident)
         self._add_end(is_accident, [fault for fault in faults if fault in END_FAULTS])
-        return Disaster(self.seed, tuple(faults), random.random() < 0.5, is_accident, tuple(self.events))
+        return Disaster(
+            self.seed,
+            tuple(faults),
+            shares_prefix=random.random() < 0.5,
+            is_accident=is_accident,
+            is_encrypted=random.random() < 0.25,
+            events=tuple(self.events),
+        )
 
     def _add(self, action, *arguments):
         self.events.append(Event(action, arguments, self.random.choice(PAUSES)))
@@ -93,6 +109,8 @@ class _Generator:
 
     def _begin(self, write_count):
         self._add("add_user")
+        if self.random.random() < 0.5:
+            self._add("grant_leases", LEASE_TTLS)
         self._add("write", write_count)
         for host in HOSTS:
             self._add("back_up", host)
@@ -124,20 +142,23 @@ class _Generator:
                 self._add("archive" if random.random() < 0.8 else "back_up", host)
             if random.random() < 0.2:
                 self._add("back_up_to_controller")
+            if random.random() < 0.1:
+                self._add("save_snapshot", self._fraction())
 
     def _add_life_fault(self, fault, may_last):
         """Adds a fault of the running cluster. With `may_last`, a member may stay away until the end."""
         random = self.random
         host = random.choice(HOSTS)
-        if fault in ("partition", "stale member"):
-            self._add("cut_off" if fault == "partition" else "stop", host)
+        if fault in _ABSENCES:
+            leave, come_back = _ABSENCES[fault]
+            self._add(leave, host)
             self._work([peer for peer in HOSTS if peer != host])
             for _run in range(random.randint(0, 2)):
                 self._add(random.choice(("back_up", "archive")), host)
-            if may_last and random.random() < 0.8:
+            if may_last and random.random() < 0.7:
                 self.away = host
                 return
-            self._add("bring_back", host)
+            self._add(come_back, host)
         elif fault in ("reverted member", "reverted cluster"):
             self._add("copy_disks")
             self._work()
@@ -175,6 +196,8 @@ class _Generator:
             self._add_last_change_of_users()
             # Any WAL would show it too.
             lost_counts = (2, 3, 3)
+        if random.random() < 0.15:
+            self._add("save_snapshot", self._fraction())
         if is_accident:
             self._add("delete_keys")
         else:

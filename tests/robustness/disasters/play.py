@@ -11,6 +11,7 @@ import tempfile
 from pathlib import Path
 from unittest import mock
 
+from ansible.parsing.dataloader import DataLoader
 from ansible_collections.quorum.etcd.plugins.action import role_step
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.consents import with_earlier_consents
@@ -118,6 +119,8 @@ class Play:
             "backup_schedule": "daily",
             "backup_wal_interval": 60,
             "backup_rehearse": False,
+            "backup_recipients": self.site.recipients,
+            "backup_identity": self.site.identity,
             "request_timeout": 10 if self.site.has_quorum else 1,
         }
 
@@ -134,6 +137,7 @@ class _Action(Recorder):
     def __init__(self, play, variables):
         super().__init__(variables)
         self._play = play
+        self._loader = DataLoader()
 
     def execute(self, step, options):
         self._arguments = {"name": step, "options": options}

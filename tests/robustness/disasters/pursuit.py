@@ -9,12 +9,14 @@ import re
 
 from . import operator
 from .entry_points import PLAYBOOKS, Request
+from .leases import lease_problem
 from .oracle import Oracle
 
 LATER_WRITES = "later_writes_exist"
 # These ask for a consent that the run needs whatever the files show.
 CONFIRMATIONS = ("recovery_unconfirmed", "would_replace_data", "already_restored")
 _OTHER_HISTORY = re.compile(r"\b(another|other|different) (history|cluster)\b")
+_REVOKING = ("restore", "recover", "etcd_snapshot_restore")
 _MAX_RUNS = 8
 
 
@@ -73,6 +75,8 @@ class Pursuit:
             return False
         if lacking := oracle.lacking(data):
             raise Violation(f"the result lacks the writes {sorted(lacking)}")
+        if request.entry_point in _REVOKING and (problem := lease_problem(self._site, self._files, request, data)):
+            raise Violation(problem)
         return True
 
     def _is_announced(self, request):

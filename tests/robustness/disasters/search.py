@@ -88,14 +88,26 @@ def _add_result(total, seed, counts, report, seconds):
     print(f"seed {seed}: {', '.join(faults)}: {counts.total()} runs, {seconds:.0f} s", flush=True)
     total.disasters += 1
     total.faults.update(set(faults))
+    total.faults.update(_features(generate(seed)))
     total.verdicts += counts
     if report:
         total.failed_seeds.append(seed)
         print(report, flush=True)
 
 
+def _features(disaster):
+    actions = {event.action for event in disaster.events}
+    features = {
+        "(encryption)": disaster.is_encrypted,
+        "(leases)": "grant_leases" in actions,
+        "(a deleted user)": "delete_user" in actions,
+        "(a snapshot of etcdctl)": "save_snapshot" in actions,
+    }
+    return [name for name, is_present in features.items() if is_present]
+
+
 def print_total(total):
-    print(f"\n{total.disasters} disasters, with these faults:")
+    print(f"\n{total.disasters} disasters, with these faults (and features):")
     for fault, count in total.faults.most_common():
         print(f"{count:6} {fault}")
     print(f"\n{'':28}  runs  " + "  ".join(VERDICTS))

@@ -5,19 +5,21 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import shutil
 from dataclasses import replace
 
 from etcd_testbed import Cluster, releases, waiting
 from etcd_testbed.gateway import GatewayError
+from tests.support.age_keys import new_key
 
 from . import entry_points
 from .clock import Clock
 from .contents import MARK, Database, writes_in_wal
 from .files import DATABASE, find_files, is_saved
 from .host import Host
-from .ledger import ADD_USER, DELETE_KEYS, DELETE_USER, Ledger, Write
+from .ledger import ADD_USER, DELETE_KEYS, DELETE_USER, LEASE, Ledger, Write, send
 from .plan import HOSTS
 
 _MEMBERS = ("n1", "n2", "n3")
@@ -35,7 +37,12 @@ class Site:
         self.bucket = folder / "download" / "bucket"
         self.backup_dir = folder / "controller" / "backups" / "orders"
         self.backup_dir.mkdir(parents=True)
+        self.elsewhere = folder / "elsewhere"
+        self.key = new_key(folder / "identity") if disaster.is_encrypted else None
+        self.recipients = [self.key.recipient] if self.key else []
+        self.identity = str(self.key.identity) if self.key else ""
         self.clock = Clock()
+        self.largest_clock_error = 0
         self.ledger = Ledger()
         self.state = frozenset()
         self.cluster_ids = []
@@ -43,7 +50,8 @@ class Site:
         self.damaged = {}
         self.job_errors = []
         self._shares_prefix = disaster.shares_prefix
-        self._cluster = Cluster(3, version=version, names=_MEMBERS, partitionable="partition" in disaster.faults)
+        is_partitioned = "partition" in disaster.faults
+        self._cluster = Cluster(3, version=version, names=_MEMBERS, partitionable=is_partitioned, strict=False)
         self.binary = releases.find(self._cluster.version).etcd
 
     def __enter__(self):
@@ -98,7 +106,9 @@ class Site:
 
     def run(self, request):
         """Returns the outcome that a request would have. Only a restore of keys changes the cluster."""
-        return entry_points.run(self, request)
+        self._stamp_data()
+        with self.clock.applied([self.backup_dir]):
+            return entry_points.run(self, request)
 
     def install(self, request, is_busy):
         """Runs a restore or a recovery to its end. If the cluster `is_busy`, a client writes until the members stop.
@@ -109,6 +119,7 @@ class Site:
         def write():
             if is_busy and self.has_quorum:
                 self.write(1)
+            self._stamp_data()
 
         with self.clock.applied([self.backup_dir, *(host.root for host in self.hosts.values())]):
             outcome = entry_points.run(self, request, installs=True, after_task=write)
@@ -122,12 +133,22 @@ class Site:
         for host in self.hosts.values():
             host.inspections.clear()
 
+    def pause(self, seconds):
+        self._stamp_data()
+        self.clock.advance(seconds)
+        if self.has_quorum:
+            self.ledger.current_until[self.state] = self.clock.now
+
     def write(self, count):
         for _write in range(count):
             self._make()
 
     def delete_keys(self):
         self._make(kind=DELETE_KEYS)
+
+    def grant_leases(self, ttls):
+        for ttl in ttls:
+            self._make(kind=LEASE, ttl=ttl)
 
     def add_user(self):
         self._make(kind=ADD_USER)
@@ -150,7 +171,22 @@ class Site:
         with self.clock.applied([self.backup_dir]):
             entry_points.back_up(self)
 
+    def save_snapshot(self, fraction):
+        """Saves a member's snapshot as etcdctl does: without a record, and with any name."""
+        name = f"snapshot-{len(list(self.elsewhere.glob('*')))}"
+        # A restore also searches the directories beside that of its snapshot.
+        path = self.elsewhere / name / "etcd" / f"{name}.db"
+        path.parent.mkdir(parents=True)
+        self._wait_replicated()
+        (member,) = self._pick(fraction, self._serving)
+        parts = []
+        for message in member.gateway.stream("/maintenance/snapshot", {}, timeout=15):
+            parts.append(base64.b64decode(message["blob"]))
+        path.write_bytes(b"".join(parts))
+        self.clock.stamp([self.elsewhere])
+
     def set_clock(self, host, error):
+        self.largest_clock_error = max(self.largest_clock_error, abs(error))
         self.hosts[host].clock_error = error
 
     def cut_off(self, host):
@@ -168,6 +204,21 @@ class Site:
         if self.hosts[host].is_cut_off:
             self.hosts[host].is_cut_off = False
             self._cluster.heal()
+        self.start()
+
+    def remove_member(self, host):
+        """Takes a host's member out of the cluster. Its data stays."""
+        member = self.hosts[host].member
+        send(self._serving, "/cluster/member/remove", {"ID": str(member.member_id)})
+        member.kill()
+
+    def add_member(self, host):
+        """Gives the host of a removed member a new one."""
+        member = self.hosts[host].member
+        member.wipe()
+        send(self._serving, "/cluster/member/add", {"peerURLs": [member.peer_url]})
+        self._wait_replicated()
+        member.start()
         self.start()
 
     def start(self):
@@ -215,7 +266,7 @@ class Site:
             state = frozenset()
             for job in ("backup", "archive"):
                 for _write in range(count):
-                    state |= {self.ledger.make(Write(status["cluster_id"], state), [member])}
+                    state |= {self.ledger.make(Write(status["cluster_id"], state, self.clock.now), [member])}
                 self._run_job(host, job, [member])
 
     def crash(self):
@@ -268,10 +319,16 @@ class Site:
             member.roll_back()
 
     def _make(self, **fields):
-        self.state |= {self.ledger.make(Write(self.cluster_ids[-1], self.state, **fields), self._serving)}
+        write = Write(self.cluster_ids[-1], self.state, self.clock.now, **fields)
+        self.state |= {self.ledger.make(write, self._serving)}
+
+    def _stamp_data(self):
+        for host in self.hosts.values():
+            self.clock.stamp([host.member.data_dir], host.clock_error)
 
     def _new_host(self, name, member, prefix):
-        return Host(member, self.folder / "hosts" / name, self.bucket / ("" if self._shares_prefix else prefix))
+        uploads = self.bucket / ("" if self._shares_prefix else prefix)
+        return Host(member, self.folder / "hosts" / name, uploads, self.recipients)
 
     def _identify(self):
         self.state = self.data().writes

@@ -11,10 +11,11 @@ from random import Random
 
 from . import operator
 from .entry_points import Request
-from .files import BACKUP, CONTROLLER, DATABASE, DOWNLOAD, INCREMENT, WAL, find_files
+from .files import BACKUP, CONTROLLER, DATABASE, DOWNLOAD, ELSEWHERE, INCREMENT, WAL, find_files
+from .leases import lease_problem
 from .ledger import KEYS
 from .oracle import Oracle
-from .plan import HOSTS
+from .plan import HOSTS, PAUSES
 from .play import CLUSTER_NAME
 from .pursuit import CONFIRMATIONS, Pursuit, Violation
 
@@ -28,6 +29,7 @@ SECOND_REFUSAL = "second refusals"
 WRONG = "wrong results"
 _FAILURES = (FALSE_REFUSAL, SECOND_REFUSAL, WRONG)
 VERDICTS = (COMPLETE, CONTINUED, FOLLOWED, GATHERED, NOTHING_LEFT, *_FAILURES)
+_SOURCES = {"on controller": (CONTROLLER, DOWNLOAD), "on host": HOSTS, "of etcdctl": (ELSEWHERE,)}
 
 
 class Trial:
@@ -46,11 +48,12 @@ class Trial:
     def play(self):
         try:
             for event in self.disaster.events:
-                self.site.clock.advance(event.pause)
+                self.site.pause(event.pause)
                 getattr(self if event.action == "restore" else self.site, event.action)(*event.arguments)
         except Violation as violation:
             self._count("installed", WRONG, violation)
             return
+        self.site.pause(self._random.choice(PAUSES))
         self._look()
         for kind, request in self._requests():
             self._judge(kind, request)
@@ -83,9 +86,12 @@ class Trial:
         expected = acknowledged if is_busy else planned.writes
         site.ledger.given_up |= {number for file in oracle.files for number in file.writes} | expected
         site.ledger.given_up -= site.state
-        is_right = outcome.data.writes == expected and oracle.is_real_state(outcome.data)
-        cause = f"the new cluster lacks the writes {sorted(expected - site.state)}, or differs"
-        self._count("installed, under writes" if is_busy else "installed", COMPLETE if is_right else WRONG, cause)
+        if outcome.data.writes == expected and oracle.is_real_state(outcome.data):
+            problem = lease_problem(site, self._files, request, outcome.data)
+        else:
+            problem = f"the new cluster lacks the writes {sorted(expected - site.state)}, or differs"
+        site.ledger.revoked_ttls |= {write.ttl for write in site.ledger.writes.values()} - outcome.data.lease_ttls
+        self._count("installed, under writes" if is_busy else "installed", WRONG if problem else COMPLETE, problem)
 
     def _look(self):
         self.site.clear_inspections()
@@ -109,12 +115,13 @@ class Trial:
             latest = {"restore_from": str(site.bucket), "restore_until": "end"}
             yield "drill", Request.of("drill", **latest)
             yield "restore, directory", Request.of("restore", **latest, **forget)
-        for kind, places in (("controller", (CONTROLLER, DOWNLOAD)), ("host", HOSTS)):
+        for kind, places in _SOURCES.items():
             for file in self._choose([file for file in backups if file.place in places]):
                 named = {"restore_from": operator.path_of(file), **forget}
-                yield f"restore, on {kind}", Request.of("restore", **named)
-                yield f"restore, on {kind}, end", Request.of("restore", **named, restore_until="end")
-        for file in self._choose([file for file in backups if file.place == DOWNLOAD]):
+                yield f"restore, {kind}", Request.of("restore", **named)
+                yield f"restore, {kind}, end", Request.of("restore", **named, restore_until="end")
+        plain = [file for file in backups if file.place in (DOWNLOAD, ELSEWHERE) and file.path.suffix == ".db"]
+        for file in self._choose(plain):
             yield "etcd_snapshot_restore", Request.of("etcd_snapshot_restore", restore_from=str(file.path))
         if self.disaster.is_accident:
             current = [file for file in backups if file.cluster_id == site.cluster_ids[-1] and file.writes < site.state]
