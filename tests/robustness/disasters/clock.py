@@ -56,3 +56,17 @@ class Clock:
     def _mtime(self, path, error):
         modified = os.stat(path).st_mtime
         return modified + self._shift + error if modified > self._began else modified
+
+
+class RealClock:
+    """The time of containers, which no pause advances."""
+
+    @property
+    def now(self):
+        return _real_time()
+
+    def advance(self, seconds):
+        pass
+
+    def stamp(self, directories, error=0):
+        pass

@@ -69,7 +69,7 @@ def find_files(site):
         if database.exists() and database.read_bytes()[:1] != b"\xff":
             files.append(_database_file(site, DATABASE, name, database))
         files += _log_file(site, WAL, name, member / "wal", writes_in_wal(member / "wal"))
-    return files
+    return [file for file in files if file.writes]
 
 
 def _database_file(site, kind, place, path):

@@ -67,8 +67,9 @@ class Disaster:
     events: tuple[Event, ...]
 
 
-def generate(seed):
-    return _Generator(seed).disaster()
+def generate(seed, without=()):
+    """Returns the disaster of a seed, `without` the faults of these kinds."""
+    return _Generator(seed).disaster(without)
 
 
 class _Generator:
@@ -78,10 +79,11 @@ class _Generator:
         self.events = []
         self.away = ""
 
-    def disaster(self):
+    def disaster(self, without):
         random = self.random
         is_accident = random.random() < 0.2
         kinds = [*LIFE_FAULTS, "restore", "rebuilt", "rebuilt", *(FILE_FAULTS if is_accident else END_FAULTS)]
+        kinds = [kind for kind in kinds if kind not in without]
         faults = random.choices(kinds, k=random.choice((0, 1, 2, 2, 3, 3, 4)))
         if "rebuilt" in faults:
             self._add_trial()

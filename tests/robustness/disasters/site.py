@@ -50,11 +50,14 @@ class Site:
         self.damaged = {}
         self.job_errors = []
         self._shares_prefix = disaster.shares_prefix
-        is_partitioned = "partition" in disaster.faults
-        self._cluster = Cluster(3, version=version, names=_MEMBERS, partitionable=is_partitioned, strict=False)
-        self.binary = releases.find(self._cluster.version).etcd
+        self._is_partitioned = "partition" in disaster.faults
+        self._version = version
 
     def __enter__(self):
+        self._cluster = Cluster(
+            3, version=self._version, names=_MEMBERS, partitionable=self._is_partitioned, strict=False
+        )
+        self.binary = releases.find(self._cluster.version).etcd
         self._cluster.__enter__()
         members = self._cluster.members
         self.hosts = {name: self._new_host(name, member, name) for name, member in zip(HOSTS, members, strict=True)}
@@ -226,7 +229,7 @@ class Site:
         for host in self.hosts.values():
             if not host.member.is_running:
                 host.member.restart(wait=False)
-        self._cluster.wait_healthy()
+        self._wait_healthy()
         self._identify()
 
     def copy_disks(self):
@@ -327,16 +330,21 @@ class Site:
             self.clock.stamp([host.member.data_dir], host.clock_error)
 
     def _new_host(self, name, member, prefix):
-        uploads = self.bucket / ("" if self._shares_prefix else prefix)
-        return Host(member, self.folder / "hosts" / name, uploads, self.recipients)
+        return Host(member, self.folder / "hosts" / name, self._prefix_of(prefix), self.recipients)
+
+    def _prefix_of(self, host):
+        return self.bucket / ("" if self._shares_prefix else host)
 
     def _identify(self):
         self.state = self.data().writes
-        for member in self._cluster.members:
-            status = member.status()
+        for host in self.hosts.values():
+            status = host.member.status()
             self.cluster_id_of[status["member_id"]] = status["cluster_id"]
         if status["cluster_id"] not in self.cluster_ids[-1:]:
             self.cluster_ids.append(status["cluster_id"])
+
+    def _wait_healthy(self):
+        self._cluster.wait_healthy()
 
     def _wait_replicated(self):
         def behind():

@@ -33,7 +33,13 @@ _SOURCES = {"on controller": (CONTROLLER, DOWNLOAD), "on host": HOSTS, "of etcdc
 
 
 class Trial:
-    """`counts` has the verdicts by kind of run, and `violations` describes each failure."""
+    """`counts` has the verdicts by kind of run, and `violations` describes each failure.
+
+    `files` are those that were left before the last runs.
+    """
+
+    # Whether the operator copies all files to one directory if no printed command reaches their writes.
+    gathers = True
 
     def __init__(self, disaster, site):
         self.disaster = disaster
@@ -42,7 +48,7 @@ class Trial:
         self.violations = []
         self._random = Random(disaster.seed)
         self._outcomes = {}
-        self._files = []
+        self.files = []
         self._pursuit = None
 
     def play(self):
@@ -79,7 +85,7 @@ class Trial:
         if request is None:
             raise Violation(f"the {how} is impossible")
         is_busy = how == "under writes" and request.get("restore_until") == "end" and planned.writes == site.state
-        oracle = Oracle(site, self._files, request)
+        oracle = Oracle(site, self.files, request)
         outcome, acknowledged = site.install(request, is_busy)
         if not outcome.data:
             raise Violation(f"{request} has failed: {outcome.message}")
@@ -87,7 +93,7 @@ class Trial:
         site.ledger.given_up |= {number for file in oracle.files for number in file.writes} | expected
         site.ledger.given_up -= site.state
         if outcome.data.writes == expected and oracle.is_real_state(outcome.data):
-            problem = lease_problem(site, self._files, request, outcome.data)
+            problem = lease_problem(site, self.files, request, outcome.data)
         else:
             problem = f"the new cluster lacks the writes {sorted(expected - site.state)}, or differs"
         site.ledger.revoked_ttls |= {write.ttl for write in site.ledger.writes.values()} - outcome.data.lease_ttls
@@ -95,7 +101,7 @@ class Trial:
 
     def _look(self):
         self.site.clear_inspections()
-        self._files = find_files(self.site)
+        self.files = find_files(self.site)
         self._outcomes = {}
 
     def _backups(self, files):
@@ -108,10 +114,10 @@ class Trial:
     def _requests(self):
         """Yields each kind of run that the disaster leaves possible, with its request."""
         site = self.site
-        backups = self._backups(self._files)
+        backups = self._backups(self.files)
         forget = self._forget() if self._random.random() < 0.7 else {}
         # Nothing shows that the files in a bucket are all of the wrong cluster.
-        if any(file.place == DOWNLOAD and file.cluster_id in site.cluster_ids for file in self._files):
+        if any(file.place == DOWNLOAD and file.cluster_id in site.cluster_ids for file in self.files):
             latest = {"restore_from": str(site.bucket), "restore_until": "end"}
             yield "drill", Request.of("drill", **latest)
             yield "restore, directory", Request.of("restore", **latest, **forget)
@@ -131,7 +137,7 @@ class Trial:
             return
         yield "recover", Request.of("recover")
         yield "status", Request.of("status")
-        with_data = sorted({file.place for file in self._files if file.kind in (DATABASE, WAL)})
+        with_data = sorted({file.place for file in self.files if file.kind in (DATABASE, WAL)})
         for host in self._choose([host for host in with_data if not site.hosts[host].member.is_running]):
             yield "etcd_data_dir_snapshot", Request.of("etcd_data_dir_snapshot", host=host)
 
@@ -150,7 +156,7 @@ class Trial:
             self._count(kind, verdict)
 
     def _new_pursuit(self):
-        self._pursuit = Pursuit(self.site, self._files, self._run)
+        self._pursuit = Pursuit(self.site, self.files, self._run)
         return self._pursuit
 
     def _count(self, kind, verdict, cause=""):
@@ -165,15 +171,16 @@ class Trial:
     def _verdict(self, pursuit, request):
         # The operator confirms the replacement of the members' data as soon as a run asks for that.
         confirmed = request.changed(**self._forget()) if request.entry_point == "restore" else request
-        oracle = Oracle(self.site, self._files, confirmed)
+        oracle = Oracle(self.site, self.files, confirmed)
+        expected_codes = self._expected_codes()
         _last, data = pursuit.follow(request)
         writes = data.writes if data else frozenset()
         if left := oracle.left_behind(writes):
             raise Violation(f"the printed commands leave the writes {sorted(left)} behind")
         if left := (oracle.own_writes() or frozenset()) - writes:
             raise Violation(f"the printed command lacks the writes {sorted(left)}, which the refused one would keep")
-        refusals = set(pursuit.codes) - self._expected_codes()
-        if oracle.left_behind(writes, gathers=True):
+        refusals = set(pursuit.codes) - expected_codes
+        if self.gathers and oracle.left_behind(writes, gathers=True):
             _last, data = pursuit.follow(self._gather(oracle.files))
             if left := oracle.left_behind(data.writes if data else frozenset(), gathers=True):
                 raise Violation(f"the gathered files leave the writes {sorted(left)} behind")
@@ -189,7 +196,7 @@ class Trial:
     def _expected_codes(self):
         """Returns the codes with which a run may end although its source has every write."""
         codes = {"advice", *CONFIRMATIONS}
-        if len({file.cluster_id for file in self._files if file.place == DOWNLOAD}) > 1:
+        if len({file.cluster_id for file in self.files if file.place == DOWNLOAD}) > 1:
             codes.add("ambiguous_source")
         if self.site.resumed_data():
             codes.add("quorum_can_return")
@@ -198,14 +205,14 @@ class Trial:
     def _key_verdict(self, pursuit, request):
         ledger = self.site.ledger
         expected = ledger.values_after(ledger.writes[max(self.site.state)].before)
-        named = next(file for file in self._files if operator.path_of(file) == request.get("restore_from"))
+        named = next(file for file in self.files if operator.path_of(file) == request.get("restore_from"))
         _last, data = pursuit.follow(request)
         restored = data and {key: value for key, value in data.keys.items() if key.startswith(KEYS)}
         if restored != expected:
             raise Violation(f"the keys are {restored}, and were {expected}")
         if not pursuit.codes:
             return COMPLETE
-        may_hide_put = ledger.abandoned or not all(file.is_intact for file in self._files)
+        may_hide_put = ledger.abandoned or not all(file.is_intact for file in self.files)
         return FALSE_REFUSAL if ledger.values_after(named.writes) == expected and not may_hide_put else FOLLOWED
 
     def _gather(self, files):
