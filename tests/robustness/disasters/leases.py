@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .files import BACKUP, ELSEWHERE
+from .files import BACKUP, ELSEWHERE, INCREMENT
 from .ledger import LEASE
 
 # The lowest age of data whose age no record proves.
@@ -45,8 +45,16 @@ def _possible_ages(site, files, request, writes):
             return unproven, unproven
         return age, unproven if request.entry_point == "etcd_snapshot_restore" else age
     ledger = site.ledger
-    last_write = ledger.writes[max(writes)].time
+    true_age = now - ledger.current_until.get(writes, ledger.writes[max(writes)].time)
+    return min(true_age, _UNPROVEN_AGE), max(now - _proven_time(ledger, files, request, writes), _UNPROVEN_AGE)
+
+
+def _proven_time(ledger, files, request, writes):
+    """Returns the earliest time to which a source of a replay or a recovery may date the state with these writes."""
     # A WAL has no time for an entry before its last.
-    known_since = ledger.writes[min(writes)].time if request.get("restore_until").isdigit() else last_write
-    true_age = now - ledger.current_until.get(writes, last_write)
-    return min(true_age, _UNPROVEN_AGE), max(now - known_since, _UNPROVEN_AGE)
+    if request.get("restore_until").isdigit():
+        return ledger.writes[min(writes)].time
+    # An increment proves only that its writes were made after the previous one.
+    increments = [file for file in files if file.kind == INCREMENT and max(writes) in file.writes]
+    previous = [max(ledger.writes[min(file.writes)].before, default=min(writes)) for file in increments]
+    return ledger.writes[min(previous, default=max(writes))].time
