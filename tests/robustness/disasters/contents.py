@@ -15,6 +15,9 @@ from typing import NamedTuple
 MARK = "/written/{:05}"
 # A key with a lease, by its TTL.
 LEASED = "/leased/{}"
+# A lease's ID is this plus its TTL, and so takes six bytes in the request that revokes it.
+LEASE_IDS = 2**40
+_REVOCATION = re.compile(rb"\x4a\x07\x08([\x80-\xff]{5}\x20)")
 _MARK = re.compile(rb"/written/(\d{5})")
 _PAGE_HEADER = 16
 _BRANCH = 1
@@ -38,8 +41,8 @@ class Database(NamedTuple):
         prefix = LEASED.format("")
         return frozenset(int(key.removeprefix(prefix)) for key in self.keys if key.startswith(prefix))
 
-    def without_leases_below(self, min_ttl):
-        revoked = {LEASED.format(ttl) for ttl in self.lease_ttls if ttl < min_ttl}
+    def without_leases(self, ttls):
+        revoked = set(map(LEASED.format, ttls))
         return self._replace(keys={key: value for key, value in self.keys.items() if key not in revoked})
 
 
@@ -53,11 +56,19 @@ def writes_in_increment(path):
 
 
 def writes_in_wal(directory):
-    found = set()
+    return writes_in(_read_wal(directory))
+
+
+def ttls_revoked_in_wal(directory):
+    return {_varint(lease_id)[0] - LEASE_IDS for lease_id in _REVOCATION.findall(_read_wal(directory))}
+
+
+def _read_wal(directory):
+    data = b""
     for path in directory.glob("*.wal"):
         with path.open("rb") as segment:
-            found |= writes_in(segment.read(_WAL_BYTES))
-    return frozenset(found)
+            data += segment.read(_WAL_BYTES)
+    return data
 
 
 def read_database(path):

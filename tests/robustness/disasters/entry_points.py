@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import io
-import re
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from unittest import mock
@@ -19,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._call import Call
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import diagnosis
 
 from .actions import run_drill
-from .contents import Database, read_database
+from .contents import Database, read_database, ttls_revoked_in_wal
 from .play import CLUSTER_NAME, Failed, Play
 
 # The code of a run that has only listed commands.
@@ -107,7 +106,8 @@ def _restore(play, _variables):
 
 
 def _as_planned(snapshot, plan):
-    return read_database(snapshot).without_leases_below(plan["min_lease_ttl"])
+    data = read_database(snapshot)
+    return data.without_leases(ttl for ttl in data.lease_ttls if ttl < plan["min_lease_ttl"])
 
 
 def _recover(play, _variables):
@@ -130,8 +130,18 @@ def _install(play):
     play.everywhere("restore.stage", "staged_data")
     play.everywhere("restore.record_revision")
     play.site.crash()
+    if "backup" in play.result("snapshot"):
+        _add_last_writes(play)
     play.everywhere("restore.activate", "restored")
     play.everywhere("recover.end_recovery")
+
+
+def _add_last_writes(play):
+    play.everywhere("replay.read_logs", "logs")
+    if play.once("replay.apply_again", "snapshot")["replay"]["replaces"]:
+        play.once("snapshot_files.fetch", "snapshot")
+        play.everywhere("restore.stage_again", "staged_data")
+        play.everywhere("restore.record_revision")
 
 
 def _status(play, _variables):
@@ -212,10 +222,9 @@ def _restore_data_dir(play, variables):
         "accept": _accepted(variables),
     }
     _call(play, "h1", Call(restore_member, **arguments))
-    database = play.temporary / "data" / "member" / "snap" / "db"
-    # etcd revokes the leases when it starts. The record of the origin says which.
-    limits = re.findall(rb'"min_lease_ttl": (\d+)', database.read_bytes())
-    return Outcome(read_database(database).without_leases_below(max(map(int, limits), default=0)))
+    member = play.temporary / "data" / "member"
+    # etcd applies the revocations when it starts.
+    return Outcome(read_database(member / "snap" / "db").without_leases(ttls_revoked_in_wal(member / "wal")))
 
 
 def _accepted(variables):

@@ -14,6 +14,7 @@ _UNPROVEN_AGE = 3600
 _MARGIN = 120
 # For the real time that passes within an event and a run.
 _TOLERANCE = 300
+_REPLAYED = ".until-"
 
 
 def lease_problem(site, files, request, data):
@@ -38,12 +39,12 @@ def _possible_ages(site, files, request, writes):
     now = site.clock.now
     name = request.get("restore_from").split("/")[-1]
     named = next((file for file in files if file.kind == BACKUP and file.path.name == name), None)
-    if named and not request.get("restore_until"):
+    if named and not (request.get("restore_until") or _REPLAYED in name):
         age = now - named.saved_at
         unproven = max(age, _UNPROVEN_AGE)
         if named.place == ELSEWHERE or ".stale" in name:
             return unproven, unproven
-        return age, unproven if request.entry_point == "etcd_snapshot_restore" else age
+        return age, age
     ledger = site.ledger
     true_age = now - ledger.current_until.get(writes, ledger.writes[max(writes)].time)
     return min(true_age, _UNPROVEN_AGE), max(now - _proven_time(ledger, files, request, writes), _UNPROVEN_AGE)
@@ -51,8 +52,8 @@ def _possible_ages(site, files, request, writes):
 
 def _proven_time(ledger, files, request, writes):
     """Returns the earliest time to which a source of a replay or a recovery may date the state with these writes."""
-    # A WAL has no time for an entry before its last.
-    if request.get("restore_until").isdigit():
+    # A WAL has no time for an entry before its last, and the saved result of a replay has that of its backup.
+    if request.get("restore_until").isdigit() or _REPLAYED in request.get("restore_from"):
         return ledger.writes[min(writes)].time
     # An increment proves only that its writes were made after the previous one.
     increments = [file for file in files if file.kind == INCREMENT and max(writes) in file.writes]

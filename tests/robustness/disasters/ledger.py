@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from etcd_testbed import waiting
 from etcd_testbed.gateway import GatewayError, encoded
 
-from .contents import LEASED, MARK
+from .contents import LEASE_IDS, LEASED, MARK
 
 KEYS = "/app/"
 # The kinds of writes. DELETE_KEYS deletes all `KEYS`, and a change of users leaves the revision as it is.
@@ -109,8 +109,9 @@ def _requests(number, write):
         change = {"request_delete_range": {"key": encoded(KEYS), "range_end": encoded(KEYS[:-1] + "0")}}
     grants = []
     if write.kind == LEASE:
-        grants = [("/lease/grant", {"ID": number, "TTL": write.ttl})]
-        change = {"request_put": {"key": encoded(LEASED.format(write.ttl)), "lease": number}}
+        lease_id = str(LEASE_IDS + write.ttl)
+        grants = [("/lease/grant", {"ID": lease_id, "TTL": write.ttl})]
+        change = {"request_put": {"key": encoded(LEASED.format(write.ttl)), "lease": lease_id}}
     transaction = {
         "compare": [{"key": encoded(mark), "target": "VERSION", "version": 0}],
         "success": [{"request_put": {"key": encoded(mark)}}, change],
