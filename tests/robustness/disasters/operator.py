@@ -15,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.remedy 
 from .entry_points import LISTED, Request
 from .files import BACKUP, CONTROLLER, DATABASE, DOWNLOAD
 from .host import BACKUP_DIR
+from .ledger import TRIAL
 from .plan import HOSTS
 
 # These start the stopped members.
@@ -103,20 +104,31 @@ def _filled_in(site, files, request, outcome):
         newest = sorted(listed, key=lambda file: file.path.name)[-1:]
         return [request.changed(restore_from=path_of(file)) for file in newest]
     if source.endswith("@CLUSTER"):
-        labels = re.findall(r"@([0-9a-f]+(?:-[\w-]+)?)", outcome.output)
         directory = source.removesuffix("@CLUSTER")
-        backups = [file for file in files if file.kind == BACKUP and file.is_intact]
-        usable = {file.cluster_id for file in backups if file.place == DOWNLOAD or directory != str(site.bucket)}
-        cluster_ids = sorted(site.cluster_ids, key=usable.__contains__)
-        by_cluster = [[label for label in labels if label.startswith(f"{own:x}")] for own in cluster_ids]
-        # A trial has the same ID. The operator tells it from the real cluster by its data.
-        newest = next(filter(None, reversed(by_cluster)), [])
-        sources = [source.replace("CLUSTER", label) for label in reversed(newest)]
-        listed = {command.get("restore_from"): command for command in _printed(outcome.output)}
+        sources = [f"{directory}@{label}" for label in _own_labels(site, files, directory, outcome.output)]
         if request.entry_point == "restore":
-            return [listed[named] for named in sources]
-        return [request.changed(restore_from=named) for named in sources]
+            return [command for command in reversed(_printed(outcome.output)) if command.get("restore_from") in sources]
+        return [request.changed(restore_from=named) for named in reversed(sources)]
     if request.get("recover_from") == "NAME":
         hosts = [site.hosts[file.place] for file in files if file.kind == DATABASE]
         return [request.changed(recover_from=host.member.name) for host in hosts]
     return [] if request.get("restore_until") == "TIME" else [request]
+
+
+def _own_labels(site, files, directory, listing):
+    """Returns the labels in a directory's listing of the operator's newest cluster that has a backup there."""
+    backups = [
+        file for file in files if file.kind == BACKUP and (file.place == DOWNLOAD or directory != str(site.bucket))
+    ]
+    # A trial has the same ID, but the operator knows when it ran.
+    trial_times = {file.path.name.partition(".")[0] for file in backups if file.cluster_id == TRIAL}
+    labels = [
+        label
+        for label in re.findall(r"@([0-9a-f]+(?:-[\w-]+)?)", listing)
+        if label.partition("-")[2] not in trial_times
+    ]
+    usable = {file.cluster_id for file in backups if file.is_intact}
+    for cluster_id in sorted(reversed(site.cluster_ids), key=lambda cluster_id: cluster_id not in usable):
+        if own := [label for label in labels if label.startswith(f"{cluster_id:x}")]:
+            return own
+    return []

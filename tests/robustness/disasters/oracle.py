@@ -101,10 +101,11 @@ class Oracle:
         lacks_wal = any(file.kind == DATABASE and file.place not in with_wal for file in self.files)
         # Only its content or its time tells a trial's file from a later one.
         may_be_later = any(not file.is_intact or self._has_wrong_clock for file in self._of_trial)
-        # The WAL that would continue the backup of a replaced cluster is set aside, or lost.
+        # The backup of a replaced cluster undoes that restore, and no current WAL continues it.
         is_replaced = any(file.cluster_id != self._cluster_ids[-1] for file in self._named)
-        lacks_wal |= is_replaced and bool(self._request.get("restore_until"))
-        return self.own_writes() == self.needed and not (self.forked or lacks_wal or may_be_later)
+        is_confirmed = self._request.get("forget") and not self._request.get("restore_until")
+        doubts = (self.forked, lacks_wal, may_be_later, is_replaced and not is_confirmed)
+        return self.own_writes() == self.needed and not any(doubts)
 
     def _reachable(self, gathers, bases=None):
         intact = [file for file in self.files if file.is_intact]

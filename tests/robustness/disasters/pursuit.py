@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 
 from . import operator
 from .entry_points import PLAYBOOKS, Request
@@ -27,12 +28,13 @@ class Violation(Exception):
 class Pursuit:
     """The runs that follow from one request. `run` is a function that returns a request's outcome.
 
-    `trace` describes them, `codes` has their refusals, and `incomplete` the printed commands that lack a confirmation.
+    `trace` describes them, and `codes` has their refusals by entry point. `incomplete` are the printed commands that
+    lack a confirmation.
     """
 
     def __init__(self, site, files, run):
         self.trace = []
-        self.codes = []
+        self.codes = defaultdict(set)
         self.incomplete = []
         self._site = site
         self._files = files
@@ -52,7 +54,9 @@ class Pursuit:
             if outcome.code:
                 self._note_refusal(request, outcome.code)
             following = list(operator.next_requests(self._site, self._files, request, outcome))
-            self._origins = {**dict.fromkeys(following, (request, outcome)), **self._origins}
+            for candidate in following:
+                if candidate not in tried:
+                    self._origins.setdefault(candidate, (request, outcome))
             untried = [candidate for candidate in (*following, *untried) if candidate not in tried]
         return None, None
 
@@ -83,11 +87,12 @@ class Pursuit:
         """Returns whether a refusal that has led to a request says that it may be for another history."""
         if request not in self._origins:
             return False
-        _refused, refusal = self._origins[request]
-        return refusal.code == "ambiguous_source" or bool(_OTHER_HISTORY.search(refusal.message))
+        refused, refusal = self._origins[request]
+        has_same_source = refused.get("restore_from") == request.get("restore_from")
+        return bool(_OTHER_HISTORY.search(refusal.message)) or (has_same_source and self._is_announced(refused))
 
     def _note_refusal(self, request, code):
-        self.codes.append(code)
+        self.codes[request.entry_point].add(code)
         # Without a survivor, `recover` is meant to do no more than name one.
         if request not in self._origins or request == Request.of("recover"):
             return

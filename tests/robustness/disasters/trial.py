@@ -179,7 +179,7 @@ class Trial:
             raise Violation(f"the printed commands leave the writes {sorted(left)} behind")
         if left := (oracle.own_writes() or frozenset()) - writes:
             raise Violation(f"the printed command lacks the writes {sorted(left)}, which the refused one would keep")
-        refusals = set(pursuit.codes) - expected_codes
+        refused = {entry_point for entry_point, codes in pursuit.codes.items() if codes - expected_codes}
         if self.gathers and oracle.left_behind(writes, gathers=True):
             _last, data = pursuit.follow(self._gather(oracle.files))
             if left := oracle.left_behind(data.writes if data else frozenset(), gathers=True):
@@ -187,9 +187,10 @@ class Trial:
             return GATHERED
         if not data:
             return NOTHING_LEFT
-        if refusals and request.entry_point != "status" and oracle.is_beyond_doubt():
+        # Another entry point may see more files.
+        if request.entry_point in refused and oracle.is_beyond_doubt():
             return FALSE_REFUSAL
-        if refusals:
+        if refused:
             return FOLLOWED
         return CONTINUED if oracle.forked else COMPLETE
 
