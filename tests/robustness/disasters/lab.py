@@ -43,10 +43,12 @@ _UNSUPPORTED = (
 )
 # A timer's sandbox can write only below the backup directory.
 _UPLOADS = ".uploads"
+_DATA_DIR = "/var/lib/etcd/data"
 _VARIABLES = {
     "name": CLUSTER_NAME,
     "tls": False,
     "allow_plaintext": True,
+    "data_dir": _DATA_DIR,
     "backup_host_dir": BACKUP_DIR,
     # Only the disaster's events start the jobs.
     "backup_schedule": "2099-01-01",
@@ -205,7 +207,7 @@ class _Host:
         self._lab = lab
         self.root = Path(f"/proc/{lab.containers[name].attrs['State']['Pid']}/root")
         self.backup_dir = self.root / BACKUP_DIR.lstrip("/")
-        self.member = _Member(lab, name, self.root / "var" / "lib" / "etcd")
+        self.member = _Member(lab, name, self.root / _DATA_DIR.lstrip("/"))
         self.inspections = {}
 
     @property

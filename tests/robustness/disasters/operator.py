@@ -128,7 +128,7 @@ def _own_labels(site, files, directory, listing):
         if label.partition("-")[2] not in trial_times
     ]
     usable = {file.cluster_id for file in backups if file.is_intact}
-    for cluster_id in sorted(reversed(site.cluster_ids), key=lambda cluster_id: cluster_id not in usable):
+    for cluster_id in sorted(site.cluster_ids[::-1], key=lambda cluster_id: cluster_id not in usable):
         if own := [label for label in labels if label.startswith(f"{cluster_id:x}")]:
             return own
     return []
