@@ -162,6 +162,7 @@ def _selection(selected: Selected | None, states: t.Iterable[KnownState], locati
         "is_directory": location is not None,
         "label": location.label if location else "",
         "states": [state._asdict() for state in states],
+        "others": [state.path for state in selected.others] if selected else [],
     }
 
 

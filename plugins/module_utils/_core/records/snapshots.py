@@ -267,6 +267,8 @@ class SelectionData(t.TypedDict):
     label: str
     # The fields of each KnownState that the files show.
     states: list[dict[str, t.Any]]
+    # The paths of those states that the directory's listing has under another label.
+    others: list[str]
 
 
 class SourceData(t.TypedDict):

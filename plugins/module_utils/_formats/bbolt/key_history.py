@@ -79,12 +79,22 @@ def newest_puts(read_at: ReadAt, count: int) -> list[Fields]:
         return []
 
 
-def put_up_to(read_at: ReadAt, revision: int) -> Fields | None:
-    """Returns the last put up to a revision as a KeyValue message, if any. Raises InvalidDatabase and ValueError."""
+def first_put_up_to(read_at: ReadAt, revision: int) -> Fields | None:
+    """Returns the last put up to a revision that is the first write of its own, as a KeyValue message, or None.
+
+    A compaction may remove any of a transaction's puts, so only a fixed one can be compared. Raises InvalidDatabase and
+    ValueError.
+    """
+    history = _History(read_at)
     with contextlib.suppress(_TooLarge):
-        for _key, value in _History(read_at).puts(_end_of(revision)):
-            if value:
-                return decode("KeyValue", value)
+        for _attempt in range(_SAMPLE_RECORDS):
+            key, value = next(history.puts(_start_of(revision)), (b"", b""))
+            if not key:
+                break
+            revision = _main_revision(key)
+            if key == _start_of(revision):
+                # A restore that bumps the revision writes an empty record.
+                return decode("KeyValue", value) if value else None
     return None
 
 
@@ -162,6 +172,11 @@ def _digest(content: bytes) -> str:
 def _creation_digest(value: bytes) -> str:
     """Returns a digest of the key and the create_revision in an encoded KeyValue message."""
     return _digest(b"%b %d" % _key_and_create_revision(value))
+
+
+def _start_of(revision: int) -> bytes:
+    """Returns the key of a revision's first record, if that is a put."""
+    return struct.pack(">QcQ", revision, b"_", 0)
 
 
 def _end_of(revision: int) -> bytes:

@@ -12,7 +12,7 @@ import hashlib
 import typing as t
 
 from .database import ReadAt
-from .key_history import put_up_to
+from .key_history import first_put_up_to
 
 FIRST_PUT_REVISION = 2
 _GROWTH = 1.5
@@ -24,7 +24,7 @@ def put_digest(key: bytes, value: bytes) -> int:
 
 def read_put_digests(read_at: ReadAt, revision: int) -> list[tuple[int, int]]:
     """Returns the revision and a digest of each sampled put in a database. Raises InvalidDatabase and ValueError."""
-    puts = filter(None, (put_up_to(read_at, sampled) for sampled in _sampled_revisions(revision)))
+    puts = filter(None, (first_put_up_to(read_at, sampled) for sampled in _sampled_revisions(revision)))
     return sorted(
         {(put.get("mod_revision", 0), put_digest(put.get("key", b""), put.get("value", b""))) for put in puts}
     )

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...archive.states import continued_state, replayed_state
-from ...backup.later_writes.history import has_other_puts
+from ...backup.later_writes.history import has_other_puts, has_same_puts, without_earlier_histories
 from ...backup.later_writes.rule import RESTORE_MARGIN, later_states
 from ...backup.later_writes.state import BACKUP, DATABASE, WAL, KnownState, is_at_most
 from ...backup.point_in_time import END, Choice
@@ -134,9 +134,11 @@ def lacking_states(
     That variable is needed to replace a member's database. With `end`, it confirms only the loss of other clusters.
     """
     selection = run.source.get("selection")
+    known = without_earlier_histories(result, known)
     if selection and selection["label"]:
-        # The user has named the cluster, and so none that has replaced it.
-        known = [state for state in known if not _is_other(state, result)]
+        # The user has named the cluster, and so no other of that directory, nor any that has replaced it.
+        listed = [state for state in known if state.path in selection["others"] and not has_same_puts(state, result)]
+        known = [state for state in known if not (state in listed or _is_other(state, result))]
     with_database = {state.host for state in known if state.kind == DATABASE}
     members = [state for state in known if state.kind in (DATABASE, WAL) and state.host in with_database]
     if run.options["restore_until"] == END and not is_finished:

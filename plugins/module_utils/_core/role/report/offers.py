@@ -22,7 +22,7 @@ from ...records.discovery import Data
 from ...records.planning import PlannedHost, RecoveryHost
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import FOREIGN, Advice, advise, next_step_in, remedies_of
+from ...refusals.advice import FOREIGN, Advice, advise, in_order, next_step_in, remedies_of
 from ...refusals.refusal import Refusal, combine_refusals
 from ...service.jobs import ARCHIVE
 from ...state.finding import Finding
@@ -243,7 +243,10 @@ def _objection_to_recovery(run: Run, observation: Observation, offer: Offer, pla
         if advised and "restore_until" in dict(advised.variables):
             caveat = remedy.text.partition(f"{remedy.commands[0].text}.")[2]
             return objection._replace(instead=advised, caveat=caveat)
-    return objection
+    if objection.code != codes.LATER_WRITES_EXIST:
+        return objection
+    loss = advise("To lose those writes, run {}.", terms.playbook("recover", accept=objection.code))
+    return objection._replace(next_step=in_order(objection.next_step, loss))
 
 
 def _plan_offer(run: Run, observation: Observation, offer: Offer, planners: Planners) -> Result | None:

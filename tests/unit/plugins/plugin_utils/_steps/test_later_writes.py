@@ -13,8 +13,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_wri
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import later_states
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import known_states
 
 from tests.support.next_steps import step_of
+from tests.support.recorder import refused
 from tests.unit.plugins.module_utils._core.backup.test_point_in_time import log
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
@@ -98,7 +100,7 @@ def test_a_loss_that_an_earlier_restore_has_confirmed_is_not_refused_again(index
 @pytest.mark.parametrize(("label", "expected"), [("", REFUSED), ("c1", "ok")])
 def test_a_cluster_that_has_replaced_this_one_counts_unless_the_user_names_this_one(label, expected):
     run = with_state(on_empty_hosts("end"), "", "backup", 10**9, 10**9, "c2", origin_text=SUCCESSOR)
-    run.shared["snapshot"]["selection"] = {"bundle": None, "reason": "", "label": label, "states": []}
+    run.shared["snapshot"]["selection"] = {"bundle": None, "reason": "", "label": label, "states": [], "others": []}
     assert outcome(run) == expected
 
 
@@ -208,3 +210,33 @@ def test_the_printed_command_may_use_the_wals_that_a_restore_has_set_aside():
 def test_each_advised_repetition_has_the_confirmation_that_the_run_lacked(forget, count):
     step = apply(with_later_backup(with_member(on_empty_hosts(forget=forget), "h1", 20, 20)))
     assert step_of(step.result).count("-e etcd_cluster_forget=etcd") == count
+
+
+@pytest.mark.parametrize(("digests", "expected"), [([], "ok"), ([(2, 7)], REFUSED)])
+def test_a_label_leaves_out_the_other_histories_of_the_directory_unless_they_have_the_same_puts(digests, expected):
+    run = with_state(on_empty_hosts("end"), "", "increment", 30, put_digests=digests)
+    run.shared["snapshot"]["put_digests"] = [(2, 7)]
+    selection = {"bundle": None, "reason": "", "label": "c1-monday", "states": [], "others": ["/increment-30"]}
+    run.shared["snapshot"]["selection"] = selection
+    assert outcome(run) == expected
+
+
+@pytest.mark.parametrize("is_recovery", [False, True])
+@pytest.mark.parametrize("identity", ["", "/identity.txt"])
+def test_an_encrypted_backup_is_decrypted_only_before_a_refusal(monkeypatch, is_recovery, identity):
+    trial = KnownState("backup", "", raft_index=30, put_digests=((2, 1), (3, 2)))
+    monkeypatch.setattr(known_states, "read_backup_state", lambda *_arguments: trial)
+    run = recovering(backup_identity=identity) if is_recovery else on_empty_hosts(backup_identity=identity)
+    with_state(run, "", "backup", 30, 30, backup="/trial.db.age", time=1)
+
+    def plan(call):
+        is_compared = call.args["known_states"][0]["put_digests"]
+        return {"action": "recover"} if is_compared else refused(REFUSED)
+
+    if is_recovery:
+        step = play("recover.plan_recovery", run.context(), recovery_plan=plan)
+    else:
+        run.shared["snapshot"]["put_digests"] = [(2, 8), (3, 9)]
+        step = apply(run)
+
+    assert (step.outcome == REFUSED) == (not identity)

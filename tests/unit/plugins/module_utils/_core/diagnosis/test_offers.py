@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice 
     advise,
     commands_of,
     either,
+    wording,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.remedy import STOP, Command
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import (

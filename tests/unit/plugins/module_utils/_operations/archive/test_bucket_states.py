@@ -11,6 +11,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.latest import find_latest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.rule import later_states
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bucket_files import parse_location
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.known_states import with_decrypted
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.encrypted import NO_IDENTITY
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.known_state import named_state
 
@@ -208,3 +210,14 @@ def test_a_state_has_the_members_and_the_puts_of_its_backup(bucket):
 
     assert {state.kind for state in states if state.put_digests} == {"backup", "increment"}
     assert {state.auth_revision for state in states if state.kind == "backup"} == {1}
+
+
+def test_encrypted_states_get_their_puts_only_with_the_identity(tmp_path, monkeypatch):
+    bucket = with_early_death(ScriptedBucket(tmp_path, monkeypatch, is_encrypted=True))
+    survey = bucket.open().survey
+    states = survey.states()
+
+    without, with_key = (with_decrypted(states, key, str(tmp_path)) for key in (NO_IDENTITY, survey.identity))
+
+    assert (without, any(state.put_digests for state in states)) == (states, False)
+    assert all(state.put_digests for state in with_key)
