@@ -14,6 +14,7 @@ import typing as t
 
 from ..._core.archive import drill
 from ..._core.archive.increments import Header
+from ..._core.backup.later_writes.state import KnownState
 from ..._core.backup.point_in_time import END
 from ..._core.backup.restore_checks import check_snapshot_version
 from ..._core.backup.snapshot_refusals import unusable_path
@@ -86,13 +87,15 @@ def replay_selected(selected: Selected, until: str, binary: str, release: str, a
     last_index = drill.target_index(until, archive)
     if isinstance(last_index, Refusal):
         raise Refused(last_index)
+    # The replay changes a decrypted backup in place.
+    start = named_state(selected.path, backup)
     directory = os.path.dirname(selected.bundle)
     path = os.path.join(directory, "replayed.db")
     copy_privately(backup.path, path, may_link=backup.path != selected.path)
     archived = Archived(selected.bundle, archive["last_index"], archive["last_digest"]) if archive["count"] else None
     replayed = replay_backup(path, ReplayRequest(Source(None, archived), last_index, binary, accept=accept))
     snapshot = t.cast(Snapshot, replayed.snapshot)._replace(cluster_id=backup.cluster_id, taken_at=backup.taken_at)
-    accepted = _require_complete(selected, snapshot, accept) if until == END else ()
+    accepted = _require_complete(selected, start, snapshot, accept) if until == END else ()
     rehearse(snapshot, binary, directory)
     used = [header for header in _headers(selected) if header.first <= last_index]
     ends_at = int(max([unix_time(backup.taken_at or ""), *(header.not_after for header in used)]))
@@ -111,9 +114,10 @@ def replay_selected(selected: Selected, until: str, binary: str, release: str, a
     return Drilled(snapshot, data, [*accepted, *replayed.warnings])
 
 
-def _require_complete(selected: Selected, replayed: Snapshot, accept: t.Sequence[str]) -> tuple[str, ...]:
+def _require_complete(
+    selected: Selected, backup: KnownState, replayed: Snapshot, accept: t.Sequence[str]
+) -> tuple[str, ...]:
     """Raises Refused if another file shows writes that the replay lacks. Returns warnings if that is accepted."""
-    backup = named_state(selected.path, selected.snapshot)
     result = named_state(replayed.path, replayed)
     check = functools.partial(
         drill.check_complete, backup, result, selected.archive, accept=accept, is_file=os.path.isfile

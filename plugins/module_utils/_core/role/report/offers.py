@@ -243,10 +243,12 @@ def _objection_to_recovery(run: Run, observation: Observation, offer: Offer, pla
         if advised and "restore_until" in dict(advised.variables):
             caveat = remedy.text.partition(f"{remedy.commands[0].text}.")[2]
             return objection._replace(instead=advised, caveat=caveat)
-    if objection.code != codes.LATER_WRITES_EXIST:
-        return objection
-    loss = advise("To lose those writes, run {}.", terms.playbook("recover", accept=objection.code))
-    return objection._replace(next_step=in_order(objection.next_step, loss))
+        variables = {name: value for command in remedy.commands for name, value in command.variables}
+        if {"accept", "recover_from"} <= variables.keys():
+            recovery = terms.playbook("recover", **variables)
+            loss = advise("To lose those writes, and only if the other members will never return, run {}.", recovery)
+            return objection._replace(next_step=in_order(objection.next_step, loss))
+    return objection
 
 
 def _plan_offer(run: Run, observation: Observation, offer: Offer, planners: Planners) -> Result | None:

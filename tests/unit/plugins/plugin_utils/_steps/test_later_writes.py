@@ -15,8 +15,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin im
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import later_states
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import known_states
 
+from tests.support.module_results import refused
 from tests.support.next_steps import step_of
-from tests.support.recorder import refused
 from tests.unit.plugins.module_utils._core.backup.test_point_in_time import log
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play

@@ -218,3 +218,19 @@ def test_the_preflight_is_asked_too():
 def test_a_refusal_that_offers_a_rebuild_is_verified():
     assert discarding_offer(refused("data_lost", terms.rebuild("n3")), PLAYBOOK) == REPLACE
     assert discarding_offer(refused("data_lost", terms.START), PLAYBOOK) is None
+
+
+def test_writes_that_no_restore_reaches_leave_the_recovery_that_gives_them_up():
+    incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
+    later = [KnownState(BACKUP, "monday.db", "c1")]
+    refusal = later_writes_refusal(later, None, [], "restore", terms.setting("survivor", "n1"))
+
+    def plan(request):
+        return refused("recovery_unconfirmed") if request["accept"] else refusal_result(refusal)
+
+    findings = verified_diagnosis(
+        incident.context(), incident.seen(), planners_answering({}, plan_recovery=plan)
+    ).findings
+
+    offers = {offer[:2] for finding in findings for offer in offers_in(finding.next_step, PLAYBOOK)}
+    assert offers == {("recover", (("accept", "later_writes_exist"), ("recover_from", "n1")))}

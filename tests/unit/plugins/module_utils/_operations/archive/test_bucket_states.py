@@ -213,7 +213,10 @@ def test_a_state_has_the_members_and_the_puts_of_its_backup(bucket):
 
 
 def test_encrypted_states_get_their_puts_only_with_the_identity(tmp_path, monkeypatch):
-    bucket = with_early_death(ScriptedBucket(tmp_path, monkeypatch, is_encrypted=True))
+    key = new_key(tmp_path / "identity.txt")
+    bucket = ScriptedBucket(tmp_path, monkeypatch, "abcdefgh", recipients=[key.recipient])
+    bucket.identity = key.identity
+    bucket.back_up()
     survey = bucket.open().survey
     states = survey.states()
 
