@@ -849,6 +849,12 @@ releases:
       - A repeated removal is no longer refused just because another member is down.
         Remove ``member_may_remain`` from ``accept`` and ``etcd_cluster_accept`` if
         you added it for that, because it also hides a removal that misses its member.
+      - A snapshot without a recorded time, or a stale one, no longer loses all its
+        leases. Its age is that of the file, and at least one hour. Keep the modification
+        time when you copy such a file, or name it after its time.
+      - In ``recover`` and in a restore to ``end``, a member's data counts as at least
+        one hour old, unless a live quorum or a backup shows that it is newer. Expect
+        clients with shorter leases to get new ones.
       - 'In a scenario on the Molecule driver, the inventory no longer overrides a
         host''s connection variables, such as ``ansible_host`` and ``ansible_user``,
         or the driver''s ``etcd_*`` variables. Set them in the play instead. A host
@@ -857,9 +863,19 @@ releases:
       - '``etcd_member`` now knows the name of a member that it has registered, before
         its first start. If a task removes such a member by ``peer_urls``, give it
         that ``name`` or none. Register each new member under a name of its own.'
+      - '``etcd_snapshot_restore`` finds a snapshot''s age by itself, so the refusal
+        ``leases_may_be_expired`` no longer exists. Remove any handling of that code,
+        and any ``min_lease_ttl`` that you set only to avoid it.'
+      - '``etcd_snapshot_restore`` refuses with ``revision_too_large`` if the replaced
+        database has a higher revision than the new cluster. Set the ``min_revision``
+        that the refusal names on all members.'
+      - '``restore_keys`` leaves out a leased key that was deleted by itself, such
+        as a released lock. To restore it, name it without ``*``.'
       bugfixes:
       - Molecule driver, main scenarios - show the log of a container or member that
         fails to start.
+      - No next step is only to fix the problem. After a file error, it names the
+        permissions, the free space, the mount or the path, whichever has caused it.
       - The next step for a running member that lags, has an alarm or is a learner
         is no longer to start it or to check its log.
       - The next step of a module omits a task of ``etcd_member``, ``etcd_alarm``,
@@ -869,6 +885,9 @@ releases:
         of refusing with ``member_unhealthy``.
       - etcd_alarm - the advised removal of a corrupt member is no longer refused
         if the alarm was raised for other members.
+      - etcd_backup - a drill states an etcd release as needed only if the files record
+        it. It no longer warns that a binary is not the cluster's version if that
+        is unknown.
       - etcd_member - advise a restart instead of a check of the network if etcd has
         working connections marked as inactive.
       - etcd_member - promote a learner while voting members have the ``NOSPACE``
@@ -877,8 +896,40 @@ releases:
       - etcd_member, remove, replace - a repeated removal is no longer refused because
         another member is down, if it has an ID, or a name or peer URL of the same
         form as that member's.
+      - recover - the plan and the summary name the lost members and say to keep their
+        hosts off, even if those have left the group. They also say to add members
+        if the new cluster tolerates no failure.
+      - recover, etcd_data_dir_snapshot - use the intact data of a member that was
+        removed from the cluster, instead of refusing it with ``data_damaged``.
+      - restore - a restore to ``end`` keeps the writes that the members acknowledge
+        between the replay and their stop. They used to be lost.
+      - restore, etcd_backup - a file that the identity cannot decrypt is no longer
+        called damaged, and the refusal for the resulting gap names the identity.
+      - restore, etcd_backup - a replay to ``end`` is refused if a later backup shows
+        a change of users or roles that it lacks.
+      - restore, recover - the command for the latest state has the confirmations
+        that it needs, and says if that state is of another history.
+      - restore, recover, deploy, etcd_snapshot_restore, etcd_authentication - refuse
+        a new root password of more than 72 bytes with ``limit_exceeded``, instead
+        of cutting it or failing after other changes.
+      - restore, recover, etcd_backup, etcd_snapshot_restore - the files of an earlier
+        cluster with the same ID are no longer taken for later writes, or offered
+        as the latest state.
+      - restore_keys - a printed command accepts ``other_cluster_backup`` and ``unmatched_pattern``
+        where it needs them, and says if its backup is of another cluster or history.
+        The advice to accept a code keeps the codes that were already accepted.
+      - restore_keys - leave out a key with a lease that has a later deletion of its
+        own, unless a pattern without ``*`` names it. A released lock used to return,
+        and every client waited for it.
+      - restore_keys - the command for later puts no longer restores fewer keys than
+        the refused run. A second command adds the keys that only the backup has.
+      - restore_keys - the search for later puts is exact for more than 10,000 selected
+        keys, and ignores the backups of another history with the same cluster ID.
       - status - name the commands that replace a corrupt member that has raised the
         alarm for the others, instead of a ``maintain`` run that is refused.
+      - status - the advised removal of a member with wrong data no longer overrides
+        the quorum check if the remaining members cannot reach each other. With several
+        wrong members, each removal is judged after the earlier ones.
       minor_changes:
       - Molecule driver - create a container for each host of an ordinary inventory,
         if the scenario has no ``platforms``.
@@ -891,6 +942,11 @@ releases:
         old and foreign data at once, and return ``needs_start``.
       - etcd_member - the name selects a member that this collection has registered,
         even before its first start. A lease without keys records it.
+      - recover - ``etcd_cluster_recover_from`` also takes the inventory name of the
+        member's host, or the member's ID.
+      - restore_keys - take a backup of a cluster that the running one has replaced
+        without ``other_cluster_backup``, such as the one that ``restore`` has just
+        made.
       release_summary: A safe join with ``etcd_member`` is register, start and promote,
         and an interrupted membership play can be run again.
       security_fixes:
@@ -899,6 +955,10 @@ releases:
         machine. A host without a container is unreachable.
     fragments:
     - 1.1.0.yml
+    - later-writes.yml
     - module-advice.yml
     - molecule-engine.yml
+    - recover.yml
+    - restore-keys.yml
+    - restore-leases.yml
     release_date: '2027-01-10'
