@@ -55,7 +55,7 @@ DATA = (
     in_step(
         "recover",
         "a recovery ignores the survivor that the user has named",
-        'survivor=options["recover_from"],',
+        "survivor=survivor_name(run),",
         'survivor="",',
     ),
     in_step("backup", "an upgrade continues after a failed backup", "        raise End(result)\n", "        return\n"),

@@ -94,8 +94,9 @@ def remove_replay(*, directory: str, sha256: str, check_mode: bool = False) -> O
     """Deletes the result of a WAL replay with this checksum from the backup directory, if any. Raises Refused."""
     with refusing_os_errors(directory):
         paths = [saved["path"] for saved in catalog.saved_replays(directory) if saved["sha256"] == sha256]
-        for path in () if check_mode else paths:
-            remove_snapshot(path)
+        if not check_mode:
+            for path in paths:
+                remove_snapshot(path)
     return {"changed": bool(paths)}
 
 

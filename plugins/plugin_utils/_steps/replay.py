@@ -207,6 +207,7 @@ def _replay_result(run: Run, replayed: Result, notes: str, verification: str) ->
         "verification": verification,
         "replaces": "",
     }
+    for_repetition = {"backup": dict(run.snapshot)} if replay.may_grow(run) else {}
     return {
         **replayed,
         "snapshot": {
@@ -220,7 +221,7 @@ def _replay_result(run: Run, replayed: Result, notes: str, verification: str) ->
         "is_encrypted": run.source["is_encrypted"],
         "selection": run.source.get("selection"),
         "replay": origin,
-        **({"backup": dict(run.snapshot)} if replay.may_grow(run) else {}),
+        **for_repetition,
     }
 
 

@@ -168,6 +168,8 @@ def stage(step: Step) -> Result:
 def stage_again(step: Step) -> Result:
     """Replaces the staged data with the result of a replay that was repeated after the members had stopped."""
     run = step.run
+    replayed = run.source["replay"]
+    step.when(replayed and replayed["replaces"], "the replay was repeated", keep=run.staged_data)
     # An interrupted restore has left this member running, because it already had the data that is now replaced.
     if run.staged_data["was_in_place"]:
         step.calls(*members.stop_calls(run, kill=True))

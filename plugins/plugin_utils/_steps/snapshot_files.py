@@ -114,7 +114,8 @@ def on_controller(step: Step) -> t.Iterator[str]:
 def fetch(step: Step) -> Result:
     """Returns the snapshot to restore, with a file on the controller if a host will need one."""
     run = step.run
-    is_needed = run.snapshot_contents["on_host"] and len(run.hosts) > 1 and run.plan["restore"] and not run.check_mode
+    is_only_on_host = run.snapshot_contents["on_host"] and not run.snapshot_contents["file"]
+    is_needed = is_only_on_host and len(run.hosts) > 1 and run.plan["restore"] and not run.check_mode
     step.when(is_needed, "only one of the hosts to restore has the snapshot", keep=run.snapshot)
     with on_controller(step) as file:
         return {**run.snapshot, "file": file}

@@ -176,7 +176,7 @@ class Survey:
     def _read_other_snapshot(self, path: str) -> KnownState:
         """Returns the state in a snapshot that is not named like a backup. Raises Refused and OSError."""
         state = read_backup_state(path, self.identity, self.work)
-        state = state._replace(time=os.path.getmtime(path), backup=path, restore_from=path)
+        state = state._replace(time=os.path.getmtime(path), is_stale=True, backup=path, restore_from=path)
         backup = identify_backup(path)
         # The result of a replay and the snapshot of a stopped member have their cluster only in the record.
         return _with_record(state, backup.record) if backup else state

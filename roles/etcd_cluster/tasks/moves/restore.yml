@@ -20,14 +20,6 @@
 - name: Stop the API servers, if any
   quorum.etcd.role_step: {name: restore.stop_api_servers}
 
-# The cluster is down from here until the next move has started it.
+# The cluster is down from here until a later move has started it.
 - name: Stop etcd
   quorum.etcd.role_step: {name: restore.stop}
-
-- name: Add the writes that the members have accepted since the replay
-  ansible.builtin.include_tasks: restore/last_writes.yml
-  when: etcd_cluster__snapshot.backup is defined
-
-- name: Activate the restored data and keep the old data
-  quorum.etcd.role_step: {name: restore.activate}
-  register: etcd_cluster__restored

@@ -54,3 +54,15 @@ def test_the_writes_of_old_members_that_return_during_an_interruption_are_kept(s
     assert site.changes("restore", **command) == []
     put(site, "f")
     assert site.failure("restore", **command)["refusal"]["code"] == "already_restored"
+
+
+def test_a_restore_that_is_killed_after_the_stop_can_be_abandoned_or_repeated(site):
+    command, _entries = deploy_and_write(site)
+    command["restore_until"] = "end"
+    site.kill_after("Stage the final snapshot", "restore", **command)
+
+    site.play("deploy")
+    put(site, "e")
+    site.play("restore", **command)
+
+    assert keys(site) == [*"abcde"]

@@ -19,20 +19,20 @@ _COMPARED_PUTS = 3
 _DIFFERENT_PUTS = 2
 
 
-def _matching_puts(state: KnownState, other: KnownState) -> list[bool]:
+def _matching_puts(state: KnownState, compared: KnownState) -> list[bool]:
     """Returns whether two states have the same put, for each revision that both have sampled, the lowest first."""
-    digests = {revision: digest for revision, digest in other.put_digests}
+    digests = {revision: digest for revision, digest in compared.put_digests}
     return [digests[revision] == digest for revision, digest in state.put_digests if revision in digests]
 
 
-def has_other_puts(state: KnownState, other: KnownState) -> bool:
+def has_other_puts(state: KnownState, compared: KnownState) -> bool:
     """Returns whether two states are known to have different puts at the last revisions that can be compared."""
-    return _matching_puts(state, other)[-_COMPARED_PUTS:].count(False) >= _DIFFERENT_PUTS
+    return _matching_puts(state, compared)[-_COMPARED_PUTS:].count(False) >= _DIFFERENT_PUTS
 
 
-def has_same_puts(state: KnownState, other: KnownState) -> bool:
+def has_same_puts(state: KnownState, compared: KnownState) -> bool:
     """Returns whether two states have puts that can be compared, and agree on all of them."""
-    matches = _matching_puts(state, other)
+    matches = _matching_puts(state, compared)
     return bool(matches) and all(matches)
 
 
@@ -67,16 +67,17 @@ def _has_started_again(saved: KnownState, newer: KnownState, known: t.Sequence[K
     return _is_behind(newer, saved) and any(_is_behind(log, saved) for log in logs)
 
 
-def _is_behind(state: KnownState, other: KnownState) -> bool:
-    return is_below(state.raft_index, other.raft_index) or is_below(state.term, other.term)
+def _is_behind(state: KnownState, compared: KnownState) -> bool:
+    return is_below(state.raft_index, compared.raft_index) or is_below(state.term, compared.term)
 
 
 def without_earlier_histories(result: KnownState, known: t.Sequence[KnownState]) -> list[KnownState]:
     """Returns the known states, except those of a cluster that had the result's ID before the result's was created."""
-    current = [
-        state
-        for state in (result, *known)
-        if not (has_other_puts(state, result) or is_superseded(result, state, known))
+    # The time of a stale file, or of a copy, does not show when its cluster had that state.
+    confirmed = [state for state in known if not state.is_stale]
+    current = [result]
+    current += [
+        state for state in confirmed if not (has_other_puts(state, result) or is_superseded(result, state, known))
     ]
     return [
         state

@@ -73,8 +73,8 @@ def find_latest(result: KnownState, later: t.Sequence[KnownState], known: t.Sequ
 
 def _has_ended(state: KnownState, known: t.Sequence[KnownState]) -> bool:
     """Returns whether the cluster has left the history of a state."""
-    current = without_earlier_histories(state, known)
-    return any(is_abandoned(state, other) or is_superseded(state, other, known) for other in current)
+    is_left = any(is_abandoned(state, continued) for continued in without_earlier_histories(state, known))
+    return is_left or any(is_superseded(state, newer, known) for newer in known if not newer.is_stale)
 
 
 def _is_other_history(reached: KnownState, result: KnownState) -> bool:

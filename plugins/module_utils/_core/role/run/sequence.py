@@ -51,7 +51,10 @@ def planned_moves(run: Run) -> list[Turn]:
     if plan["restore"]:
         if run.operation.uses_survivor:
             actions.append("save_survivor")
-        actions += ["restore", "start_all", "verify_restore"]
+        actions.append("restore")
+        if run.replay_to_repeat:
+            actions.append("replay_again")
+        actions += ["activate_restore", "start_all", "verify_restore"]
     return [*(_move(run, action) for action in actions), *_rolling_moves(run)]
 
 

@@ -154,6 +154,7 @@ class Run:
     snapshot = _Required[BackupData]("snapshot", shared=True)
     snapshot_contents = _Required[ContentsData]("root_login", shared=True, name="snapshot")
     source = _Required[SourceData]("replay", shared=True, name="snapshot")
+    replay_to_repeat = _Optional[SourceData]("backup", shared=True, name="snapshot")
     logs = _Required[Logs]("logs")
     key_plan = _Required[KeyPlan]("outcomes", shared=True)
     written_keys = _Required[WrittenKeys]("outcomes", shared=True)

@@ -43,7 +43,7 @@ def test_off_site_copy_is_described_by_its_name(host, has_quorum):
 
     backup = host.back_up()
 
-    expected = BackupName("2027-01-15T08-00-10Z", "c1", "2", TERM, 3, 3, 0, "h00000002", is_stale=not has_quorum)
+    expected = BackupName("2027-01-15T08-00-10Z", "c1", "2", TERM, 3, 3, 1, "h00000002", is_stale=not has_quorum)
     assert parse_backup_name(backup.name) == expected
     snapshot = read_snapshot(str(backup))
     assert (snapshot.cluster_id, snapshot.taken_at, snapshot.is_stale) == ("c1", "2027-01-15T08:00:10Z", not has_quorum)

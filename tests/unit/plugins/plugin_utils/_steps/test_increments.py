@@ -242,3 +242,10 @@ def test_without_a_replay_only_the_users_of_the_backup_are_known(step_with, auth
         run.observed(host)["version"] = None
     with_state(run, "", "backup", 18, 4, auth_revision=auth_revision)
     assert step_with(run, {"revision": 4}).outcome == outcome
+
+
+def test_the_refused_source_is_not_offered_again(step_with):
+    run = without_data(replaying())
+    with_state(run, "", "backup", 30, restore_from=run.of["h1"]["options"]["restore_from"])
+    step = step_with(run, WITH_GAP)
+    assert (step.outcome, "restore_from=" in step_of(step.result)) == ("wal_incomplete", False)

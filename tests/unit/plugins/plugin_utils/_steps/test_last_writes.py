@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
 
 from tests.support.next_steps import step_of
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
@@ -59,6 +60,21 @@ def test_the_original_backup_is_replayed_again_if_the_wal_has_grown(ends, last_t
     replayed = [(call.args["sha256"], call.args["last_index"]) for call in wal_calls(step)]
     assert replayed == ([(SHA256, last_index)] if last_index else [])
     assert step.result["replay"]["replaces"] == ("first" if last_index else "")
+
+
+def test_only_a_moving_end_takes_the_tasks_that_read_it_again():
+    files = [[move["file"] for move in moves(run.context())] for run in (stopped((20, 20, 20)), replaying("15"))]
+    assert [names[1] for names in files] == ["replay_again", "activate_restore"]
+
+
+def test_without_new_entries_the_staged_data_stays():
+    step = play("restore.stage_again", stopped((20, 20, 20)).context(staged_data=STAGED))
+    assert (step.calls, step.result["cluster_id"]) == ([], STAGED["cluster_id"])
+
+
+def test_the_plan_says_whether_the_writes_of_running_members_are_kept():
+    notes = [apply(replaying(until, in_use=True)).result["notes"] for until in ("end", "20")]
+    assert ["are lost" in text for text in notes] == [False, True]
 
 
 def test_a_failed_replay_says_how_to_start_the_stopped_members():

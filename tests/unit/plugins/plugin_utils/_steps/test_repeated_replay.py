@@ -200,3 +200,9 @@ def test_the_result_is_saved_on_one_host_and_recorded_on_each():
     assert {"path": str(Path(file["path"]).parent)} in recording.args("host_files")["directories"]
     expected = {"format_version": 1, "cluster_id": "c2", "sha256": snapshot["sha256"], "replay": ORIGIN}
     assert json.loads(file["content"]) == {**expected, "last_index": 9}
+
+
+def test_a_finished_restore_without_a_readable_database_is_not_reported_as_unchanged():
+    run = restored()
+    run.of["h1"]["logs"]["states"] = []
+    assert apply(run).outcome == "already_restored"

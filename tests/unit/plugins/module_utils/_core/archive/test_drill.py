@@ -47,8 +47,9 @@ def test_increments_must_reach_the_target(until, archive, expected):
 @pytest.mark.parametrize(("auth_revision", "is_complete"), [(2, True), (3, False)])
 def test_replay_must_have_the_users_of_a_later_backup(auth_revision, is_complete):
     idle = TUESDAY._replace(revision=REPLAYED.revision, auth_revision=auth_revision)
+    archive = {**ARCHIVE, "revision": REPLAYED.revision}
 
-    assert (drill.check_complete(MONDAY, REPLAYED, ARCHIVE, [idle], [], bool) == ()) is is_complete
+    assert (drill.check_complete(MONDAY, REPLAYED, archive, [idle], [], bool) == ()) is is_complete
 
 
 def test_replay_with_all_known_writes_is_complete():

@@ -28,6 +28,7 @@ LOWER_INDEXES = {
     "same host, known by its increments": (series(100, 5, (6, 50, 150)), backup(200, 5, "h00000001"), 2),
     "controller": (backup(100, 50, "h00000001"), backup(200, 5, "c12345678"), 2),
     "unknown hosts": (backup(100, 50), backup(200, 5), 2),
+    "earlier term": (backup(100, 5, term=4), backup(200, 50, term=2), 2),
     "other host": (backup(100, 50, "h00000001"), backup(10**8, 5, "h00000002"), 1),
     "stale member": (backup(100, 50, "h00000001"), backup(200, 5, "h00000001", is_stale=True), 1),
     "during the earlier backup": (backup(100, 50, "h00000001"), backup(102, 5, "h00000001"), 1),

@@ -51,6 +51,7 @@ UNPROVEN = {
     "another member is behind": (LOG, [ENCRYPTED_TRIAL._replace(member_id="a2"), ENCRYPTED_REAL, LOG]),
     "the newer backup is stale": (LOG, [ENCRYPTED_TRIAL, ENCRYPTED_REAL._replace(is_stale=True), LOG]),
     "a member's database": (LOG, [ENCRYPTED_TRIAL._replace(kind=DATABASE), ENCRYPTED_REAL, LOG]),
+    "the newer file is a copy": (LOG, [TRIAL, REAL._replace(is_stale=True)]),
     "the time is unknown": (REAL, [TRIAL._replace(time=None)]),
     "the cluster has forked": (REAL._replace(put_digests=puts(1, 2, 8, 9), term=3), [TRIAL]),
 }

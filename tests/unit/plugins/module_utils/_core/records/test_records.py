@@ -144,6 +144,7 @@ BUILT = {
     snapshots.ArchiveData,
     snapshots.Bundle,
     snapshots.ContentsData,
+    snapshots.DataTimes,
     snapshots.FoundFile,
     snapshots.HostFile,
     snapshots.LeaseGroup,

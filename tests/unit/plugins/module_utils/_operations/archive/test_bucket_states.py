@@ -209,7 +209,7 @@ def test_a_state_has_the_members_and_the_puts_of_its_backup(bucket):
     states = bucket.open().survey.states()
 
     assert {state.kind for state in states if state.put_digests} == {"backup", "increment"}
-    assert {state.auth_revision for state in states if state.kind == "backup"} == {1}
+    assert {state.auth_revision for state in states if state.restore_from == state.path} == {1}
 
 
 def test_encrypted_states_get_their_puts_only_with_the_identity(tmp_path, monkeypatch):

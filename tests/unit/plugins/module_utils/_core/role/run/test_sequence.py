@@ -42,9 +42,14 @@ def test_every_move_has_a_task_file_and_every_file_a_move():
     run.certificates["hosts"][1]["renews"] = True
     found = moves(run.context())
     # The others have tests of their own.
-    assert {*files(found + planned_moves(run.context())), "fence", "reboot", "renew_leases", "update_clients"} == {
-        path.stem for path in (ROLE / "tasks" / "moves").iterdir()
-    }
+    assert {
+        *files(found + planned_moves(run.context())),
+        "fence",
+        "reboot",
+        "renew_leases",
+        "replay_again",
+        "update_clients",
+    } == {path.stem for path in (ROLE / "tasks" / "moves").iterdir()}
     assert [moves(run.context(host)) for host in HOSTS] == [found] * 3
 
 
@@ -52,7 +57,7 @@ def test_every_move_has_a_task_file_and_every_file_a_move():
 def test_a_restore_starts_the_members_before_it_verifies_them(entry_point, before):
     run = Run(entry_point)
     run.plan["restore"] = ["n1", "n2", "n3"]
-    assert files(moves(run.context())) == [*before, "restore", "start", "verify_restore"]
+    assert files(moves(run.context())) == [*before, "restore", "activate_restore", "start", "verify_restore"]
 
 
 def test_stopped_members_are_started_before_the_rest_is_planned():
