@@ -47,7 +47,7 @@ def loss_of(request):
 def next_requests(site, files, refused, outcome):
     """Yields a request for each remedy that needs no more than the printed commands."""
     if outcome.code == LISTED:
-        yield _printed(outcome.output)[0]
+        yield from _printed(outcome.output)[:1]
     # `status` passes on the remedies of a recovery that would be refused.
     repeated = Request.of("recover") if refused.entry_point == "status" else refused
     for remedy in outcome.remedies:
@@ -62,7 +62,7 @@ def _as_commanded(refused, remedy):
         variables = dict(command.variables)
         if command.action == RERUN:
             requests = [(requests or [refused])[0].changed(**variables)]
-        elif command.action in ("restore", "recover", "restore_keys"):
+        elif command.action in ("restore", "recover") or command.action == refused.entry_point == "restore_keys":
             requests = [Request.of(command.action, **variables)]
         elif command.action in _STARTS:
             # Before it discards the data of one of two clusters, the operator must choose the other.
@@ -117,18 +117,22 @@ def _filled_in(site, files, request, outcome):
 
 def _own_labels(site, files, directory, listing):
     """Returns the labels in a directory's listing of the operator's newest cluster that has a backup there."""
-    backups = [
-        file for file in files if file.kind == BACKUP and (file.place == DOWNLOAD or directory != str(site.bucket))
-    ]
-    # A trial has the same ID, but the operator knows when it ran.
-    trial_times = {file.path.name.partition(".")[0] for file in backups if file.cluster_id == TRIAL}
-    labels = [
-        label
-        for label in re.findall(r"@([0-9a-f]+(?:-[\w-]+)?)", listing)
-        if label.partition("-")[2] not in trial_times
-    ]
+    is_bucket = directory == str(site.bucket)
+    backups = [file for file in files if file.kind == BACKUP and (file.place == DOWNLOAD or not is_bucket)]
+    labels = re.findall(r"@([0-9a-f]+(?:-[\w-]+)?)", listing)
+    labels = [label for label in labels if not _is_of_trial(site, backups, label)]
     usable = {file.cluster_id for file in backups if file.is_intact}
-    for cluster_id in sorted(site.cluster_ids[::-1], key=lambda cluster_id: cluster_id not in usable):
+    newest_first = site.cluster_ids[::-1]
+    for cluster_id in (*filter(usable.__contains__, newest_first), *newest_first):
         if own := [label for label in labels if label.startswith(f"{cluster_id:x}")]:
             return own
     return []
+
+
+def _is_of_trial(site, backups, label):
+    """Returns whether a label has a time of the trial, which has the real cluster's ID."""
+    time = label.partition("-")[2]
+    trial_times = {file.path.name.partition(".")[0] for file in backups if file.cluster_id == TRIAL}
+    if site.largest_clock_error:
+        return time in trial_times
+    return "" < time <= max(trial_times, default="")
