@@ -18,8 +18,6 @@ PUT, DELETE_KEYS, LEASE, ADD_USER, DELETE_USER = "put", "delete keys", "lease", 
 # Stands for the ID of a wiped cluster, whose real ID another one has now.
 TRIAL = -1
 _KEY_COUNT = 7
-# etcd's answers to a request that an earlier attempt has applied.
-_ALREADY_APPLIED = ("already exists", "user name not found", "member not found")
 
 
 @dataclass(frozen=True)
@@ -79,6 +77,7 @@ class Ledger:
 
 def send(members, path, body):
     """Repeats a request until the leader among these members has applied it."""
+    already_applied = "not found" if path.endswith(("/delete", "/remove")) else "already exists"
 
     def attempt():
         for member in members:
@@ -89,7 +88,7 @@ def send(members, path, body):
                     member.gateway.call(path, body, timeout=15)
                     return None
             except (OSError, GatewayError) as problem:
-                if any(words in str(problem) for words in _ALREADY_APPLIED):
+                if already_applied in str(problem):
                     return None
         return "no member has acknowledged it"
 

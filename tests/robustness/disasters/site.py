@@ -64,8 +64,8 @@ class Site:
         self._identify()
         return self
 
-    def __exit__(self, *_exception):
-        self._cluster.close()
+    def __exit__(self, *exception):
+        self._cluster.__exit__(*exception)
 
     @property
     def has_quorum(self):
@@ -221,7 +221,14 @@ class Site:
         member.wipe()
         send(self._serving, "/cluster/member/add", {"peerURLs": [member.peer_url]})
         self._wait_replicated()
-        member.start()
+        member.start(wait=False)
+
+        def not_ready():
+            # After a snapshot with a high index, etcd rejects the member's own requests until it has applied an entry.
+            send([peer for peer in self._serving if peer is not member], "/maintenance/alarm", {"action": "GET"})
+            return member.not_ready_because()
+
+        waiting.until(f"{member.name} to be ready", not_ready)
         self.start()
 
     def start(self):
