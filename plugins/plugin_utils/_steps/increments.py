@@ -63,7 +63,8 @@ def _with_other_sources(run: Run, refusal: Refusal, archive: ArchiveData | None)
     """Adds the advice to use a file or a member's database with later writes to the refusal of a replay to `end`."""
     result = later_states.end_state(run, archive, None)
     later = later_states.lacking_states(run, result, later_states.known_states(run))
-    latest = find_latest(result, later, later_states.stored_states(run))
+    candidates = later_states.successor_states(run, result) or later
+    latest = find_latest(result, candidates, later_states.stored_states(run))
     if latest and latest.until == END:
         if latest.state.restore_from == run.options["restore_from"]:
             return refusal

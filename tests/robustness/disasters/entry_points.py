@@ -138,10 +138,10 @@ def _install(play):
 
 def _add_last_writes(play):
     play.everywhere("replay.read_logs", "logs")
-    if play.once("replay.apply_again", "snapshot")["replay"]["replaces"]:
-        play.once("snapshot_files.fetch", "snapshot")
-        play.everywhere("restore.stage_again", "staged_data")
-        play.everywhere("restore.record_revision")
+    play.once("replay.apply_again", "snapshot")
+    play.once("snapshot_files.fetch", "snapshot")
+    play.everywhere("restore.stage_again", "staged_data")
+    play.everywhere("restore.record_revision")
 
 
 def _status(play, _variables):

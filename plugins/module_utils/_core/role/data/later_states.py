@@ -149,6 +149,12 @@ def lacking_states(
     return later_states(result, known, settled, run.options["name"])
 
 
+def successor_states(run: Run, result: KnownState) -> list[KnownState]:
+    """Returns the states of a cluster that has replaced the result's, even if the user has confirmed their loss."""
+    others = [state for state in known_states(run) if state.is_identified and not state.is_same_cluster(result)]
+    return later_states(result, others, name=run.options["name"])
+
+
 def _is_other(state: KnownState, result: KnownState) -> bool:
     """Returns whether a state is known to be of another cluster than the result, even one with the same ID."""
     return has_other_puts(state, result) or (state.is_identified and not state.is_same_cluster(result))

@@ -17,6 +17,8 @@ from ...state.hosts import ABSENT, EMPTY
 from .reachability import member_hosts
 from .state import Run, unique
 
+_REPLACES = " That replaces the members' current data."
+
 
 def with_earlier_consents(result: Data, options: t.Mapping[str, t.Any], context: str) -> Data:
     """Returns a failed task's result, in which each suggested etcd_cluster_accept also has this run's codes.
@@ -77,4 +79,4 @@ def _with_forget(remedy: Remedy, name: str) -> Remedy:
         return remedy
     end = remedy.parts.index(repeats[-1]) + 1
     forget = commands_of(terms.setting("forget", name), PLAYBOOK)
-    return remedy._replace(parts=(*remedy.parts[:end], " ", *forget, *remedy.parts[end:]))
+    return remedy._replace(parts=(*remedy.parts[:end], " ", *forget, *remedy.parts[end:], _REPLACES))

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 
 from tests.support.module_results import ARCHIVE, BUNDLE, STAGING
@@ -15,7 +16,7 @@ from tests.unit.plugins.module_utils._core.role.data.test_key_restore import out
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.host_backups import serving
-from tests.unit.plugins.plugin_utils._steps.states import with_state
+from tests.unit.plugins.plugin_utils._steps.states import with_logs, with_state
 from tests.unit.plugins.plugin_utils._steps.test_replay import APPLY, COMPARE, GAP, SEARCH, replaying
 from tests.unit.plugins.plugin_utils._steps.test_restore_keys import selecting
 
@@ -249,3 +250,12 @@ def test_the_refused_source_is_not_offered_again(step_with):
     with_state(run, "", "backup", 30, restore_from=run.of["h1"]["options"]["restore_from"])
     step = step_with(run, WITH_GAP)
     assert (step.outcome, "restore_from=" in step_of(step.result)) == ("wal_incomplete", False)
+
+
+def test_a_gap_in_a_replaced_cluster_leads_to_its_successor_first(step_with):
+    run = with_logs(replaying(), (10**9 + 9,) * 3, cluster_id="c2", member_id="b1", voters=["b1"])
+    origin = Origin("c2", "etcd", "c1", {"c1": 30}).text
+    with_state(run, "h1", "database", 10**9 + 9, 10**9 + 5, "c2", origin_text=origin)
+    with_state(run, "", "backup", 10**9, 10**9, "c2", origin_text=origin, restore_from="/successor")
+    advice = step_of(step_with(run, WITH_GAP).result)
+    assert advice.index("restore_from=/successor") < advice.index("restore_until=15")
