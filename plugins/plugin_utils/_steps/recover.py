@@ -28,6 +28,7 @@ from ...module_utils._operations.restore.contents import read_contents
 from .. import _plaintext
 from .._backup import Storage
 from .._call import Call
+from .._compat import Data
 from .._play import strategy_problems
 from .._scope import EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
 from .._step import End, Result, Step
@@ -49,7 +50,7 @@ def read_data_dir(step: Step) -> Result:
     return step.call(read_data_dir_call(step.run))
 
 
-def _request_plan(step: Step, known: t.Iterable[KnownState]) -> Result:
+def _request_plan(step: Step, known: t.Iterable[KnownState]) -> Data:
     """Returns the plan of a recovery that loses no write of the known states."""
     run = step.run
     call = Call(

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A restore to `end` while the cluster has quorum keeps every write that was acknowledged before the members stopped."""
+"""A restore to `end` while the cluster has quorum keeps every write that was acknowledged before the stop."""
 
 from __future__ import annotations
 

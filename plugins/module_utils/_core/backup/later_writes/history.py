@@ -21,7 +21,7 @@ _DIFFERENT_PUTS = 2
 
 def _matching_puts(state: KnownState, compared: KnownState) -> list[bool]:
     """Returns whether two states have the same put, for each revision that both have sampled, the lowest first."""
-    digests = {revision: digest for revision, digest in compared.put_digests}
+    digests = dict(t.cast("t.Sequence[tuple[int, int]]", compared.put_digests))
     return [digests[revision] == digest for revision, digest in state.put_digests if revision in digests]
 
 

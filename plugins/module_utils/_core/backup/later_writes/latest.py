@@ -83,7 +83,7 @@ def _is_other_history(reached: KnownState, result: KnownState) -> bool:
 
 
 def _reach(latest: KnownState, sources: t.Iterable[KnownState], later: t.Iterable[KnownState]) -> KnownState | None:
-    """Returns the furthest state in the history of `latest` that a source and any WALs lead to, if it is a later one."""
+    """Returns the furthest state in the history of `latest` that a source and any WALs lead to, if it is later."""
 
     def has_same_history(state: KnownState) -> bool:
         return state.is_same_cluster(latest) and not has_other_puts(state, latest)

@@ -64,7 +64,7 @@ def needed_forget(run: Run) -> str:
 
 
 def with_forget(result: Data, run: Run) -> Data:
-    """Returns a failed restore's result, in which each suggested repetition has etcd_cluster_forget if it needs that."""
+    """Returns a failed restore's result, in which each suggested repetition has any needed etcd_cluster_forget."""
     kind = kind_of(result)
     name = needed_forget(run)
     if not kind or name in ("", run.options["forget"]):

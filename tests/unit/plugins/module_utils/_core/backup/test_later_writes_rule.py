@@ -6,11 +6,6 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.latest import find_latest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.refusal import (
-    later_writes_refusal,
-    latest_step,
-)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.rule import later_states
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import (
     BACKUP,
@@ -20,8 +15,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_wri
     KnownState,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
-
-from tests.support.next_steps import playbook_step
 
 BUMP = 1_000_000_000
 RESULT = KnownState(
