@@ -11,8 +11,9 @@ import typing as t
 from ...module_utils._core.backup.later_writes.latest import find_latest
 from ...module_utils._core.backup.later_writes.refusal import later_writes_refusal
 from ...module_utils._core.backup.later_writes.state import KnownState
+from ...module_utils._core.backup.point_in_time import again_label
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role.data import earlier_restores, later_states, latest_restore, restore_source
+from ...module_utils._core.role.data import later_states, latest_restore, restore_source
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import member_logs
 from ...module_utils._operations.archive.known_states import is_unread, states_on_controller, with_decrypted
@@ -68,7 +69,7 @@ def require_complete(step: Step, result: KnownState, restored_cluster_id: str = 
         return
     latest = find_latest(result, later, known)
     if latest and restored_cluster_id:
-        latest = latest._replace(again=earlier_restores.again_label(restored_cluster_id))
+        latest = latest._replace(again=again_label(restored_cluster_id))
     latest = latest and latest_restore.with_confirmations(run, latest)
     refusal = later_writes_refusal(later, latest, run.options["accept"])
     if latest and not refusal.is_accepted(run.options["accept"]):

@@ -148,11 +148,13 @@ class LabSite(Site):
         if playbook == "status":
             steps = [finding["next_step"] for finding in ended.findings]
             return Outcome(None, "advice", " ".join(steps), _remedies_in(steps))
+        # A step that fails shows its text only on the screen.
+        output = "\n".join([ended.plan, *run.text])
         if not ended.succeeded:
             code = ended.reason.get("code", "failed")
-            return Outcome(None, code, str(ended.failure.get("msg")), _remedies_in(ended.next_steps), ended.plan)
+            return Outcome(None, code, str(ended.failure.get("msg")), _remedies_in(ended.next_steps), output)
         only_lists = request == Request.of("restore_keys")
-        return Outcome(None, LISTED if only_lists else "", output=ended.plan)
+        return Outcome(None, LISTED if only_lists else "", output=output)
 
     def _wait_healthy(self):
         for member in self._serving:

@@ -21,7 +21,6 @@ from .plan import HOSTS
 # These start the stopped members.
 _STARTS = ("deploy", "restart", "start")
 _WORDED = {
-    "set etcd_cluster_restore_again": {"restore_again": "again"},
     "Set etcd_cluster_restore_from to a": {"restore_from": "FILE"},
     "unset etcd_cluster_restore_until": {"restore_until": ""},
 }

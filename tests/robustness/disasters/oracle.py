@@ -19,6 +19,9 @@ class Oracle:
         self._ledger = site.ledger
         self._cluster_ids = site.cluster_ids
         self._request = request
+        self._hosts_with_wal = {
+            name for name, host in site.hosts.items() if any(host.member.data_dir.glob("member/wal/*.wal"))
+        }
         source, _at, label = request.get("restore_from").partition("@")
         visible = [file for file in files if _can_see(site, request, source, file)]
         self.files = [file for file in visible if file.cluster_id in site.cluster_ids]
@@ -102,9 +105,15 @@ class Oracle:
         # Only its content or its time tells a trial's file from a later one.
         may_be_later = any(not file.is_intact or self._has_wrong_clock for file in self._of_trial)
         # The backup of a replaced cluster undoes that restore, and no current WAL continues it.
-        is_replaced = any(file.cluster_id != self._cluster_ids[-1] for file in self._named)
+        uploads = [file for file in self.files if file.place == DOWNLOAD and file.kind == BACKUP and file.is_intact]
+        sources = {file.cluster_id for file in self._named or uploads}
+        is_replaced = bool(sources) and self._cluster_ids[-1] not in sources and self._request.entry_point == "restore"
+        is_replaced |= any(file.cluster_id != self._cluster_ids[-1] for file in self._named)
         is_confirmed = self._request.get("forget") and not self._request.get("restore_until")
-        doubts = (self.forked, lacks_wal, may_be_later, is_replaced and not is_confirmed)
+        # `forget` gives up only readable databases, and a WAL does not show whether its last entries are writes.
+        with_database = {file.place for file in self.files if file.kind == DATABASE}
+        has_bare_wal = bool(is_confirmed and self._hosts_with_wal - with_database)
+        doubts = (self.forked, lacks_wal, has_bare_wal, may_be_later, is_replaced and not is_confirmed)
         return self.own_writes() == self.needed and not any(doubts)
 
     def _reachable(self, gathers, bases=None):
@@ -116,12 +125,19 @@ class Oracle:
             elif base.kind == WAL and not self._ledger.writes[min(base.writes)].before:
                 yield self._continued(base, frozenset(), [base])
             elif base.kind == BACKUP:
-                increments = [file for file in intact if file.kind == INCREMENT]
-                archived = self._continued(
-                    base, base.writes, [file for file in increments if gathers or file.place == base.place]
-                )
+                increments = [
+                    file for file in intact if file.kind == INCREMENT and (gathers or file.place == base.place)
+                ]
+                archived = self._continued(base, base.writes, increments if self._are_linked(base, increments) else [])
                 yield archived
                 yield from (self._continued(base, archived, [wal]) for wal in wals)
+
+    def _are_linked(self, base, increments):
+        """Returns whether an increment has a backup's last write, or was saved for a backup with the same writes."""
+        times = {
+            file.path.name.split(".")[0] for file in self.files if file.kind == BACKUP and file.writes == base.writes
+        }
+        return any(max(base.writes) in file.writes or file.path.name.split(".")[0] in times for file in increments)
 
     def _continued(self, base, state, logs):
         """Returns the state to which these logs lead. At a fork, that is the later branch."""

@@ -14,10 +14,11 @@ import typing as t
 from ..records.snapshots import Bundle, LogData
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise, in_order, join_advice
+from ..refusals.advice import Text, advise, in_order, join_advice
 from ..refusals.refusal import Refusal
 
 END = "end"
+_AGAIN = "restore_again"
 _WITHOUT_REPLAY = "To restore the backup as it is, unset etcd_cluster_restore_until."
 # The log of a candidate that reads only increments.
 NO_LOG: LogData = {
@@ -156,7 +157,7 @@ def _no_usable_log(
         return Refusal(
             codes.WAL_MISMATCH,
             f"{cluster} was replaced by a restore, which has kept its WAL in {log['directory']} on {host}",
-            "To use that WAL and lose the writes since the restore, set etcd_cluster_restore_again to a new label.",
+            advise("To use that WAL and lose the writes since the restore, use {}.", _again(logs)),
         )
     other_clusters = [
         f"{host} has that of {log['cluster_id']}" for host, log in logs if log["cluster_id"] and not log["suffix"]
@@ -171,6 +172,17 @@ def _no_usable_log(
         message,
         f"Add a host with its data to the group, or put its increments beside the backup. {_WITHOUT_REPLAY}",
     )
+
+
+def again_label(cluster_id: str) -> str:
+    """Returns the etcd_cluster_restore_again with which a restore replaces the cluster that an earlier one has made."""
+    return f"after-{cluster_id}"
+
+
+def _again(logs: t.Sequence[tuple[str, LogData]]) -> Text:
+    """Returns the setting that lets a restore use the WALs that were set aside. Its label names the newest WAL."""
+    _host, newest = max(logs, key=lambda pair: (not pair[1]["suffix"], pair[1]["suffix"]))
+    return terms.setting(_AGAIN, again_label(newest["cluster_id"] or "unknown"))
 
 
 def entry_not_committed(index: int, committed: int) -> Refusal:

@@ -24,7 +24,7 @@ from ..._formats.raft.origin import has_put
 from ..backup.staging import require_room
 from ..host.atomic import remove
 from ..keys.spool import create_private_file
-from ..restore.history_check import read_ending
+from ..restore.history_check import read_ending, read_put
 from . import bundle
 from .found_increments import FoundIncrements, Unusable
 from .increment_file import Increment
@@ -161,6 +161,20 @@ class Chain:
         if header.base.fingerprint == self.ending.fingerprint:
             return True
         return any(map(self._has_last_put, itertools.islice(self._with_predecessors(header), _SEARCHED_INCREMENTS)))
+
+    def may_continue_backup(self, header: Header) -> bool:
+        """Returns whether an increment fits the backup's end, but the lost one before it would have to prove that."""
+        fits = header.first == self.start + 1 and header.since == self.ending.revision
+        is_orphan = bool(header.previous_digest) and list(self._with_predecessors(header)) == [header]
+        return fits and is_orphan and self.has_terms_of_backup(header)
+
+    def precedes_backup(self, header: Header) -> bool:
+        """Returns whether the backup has the put with which an earlier increment ends. Raises Unusable and OSError."""
+        put = read_put(self._request.snapshot, header.last_revision) if header.last_revision else None
+        if put is None or not self.has_terms_of_backup(header):
+            return False
+        with self._found.open_copy(header) as increment:
+            return any(has_put(entry["Data"], put) for entry in increment.entries())
 
     def has_terms_of_backup(self, header: Header) -> bool:
         """Returns whether an increment's Raft terms agree with that of the backup, if known. Raises Unusable."""

@@ -66,10 +66,13 @@ class ChainComparison:
             return is_newer and (is_of_member or not chain.has_terms_of_backup(header))
         if header.last > chain.start:
             meets_backup = header.first <= (chain.start + 1 if header.previous_digest else chain.start)
-            return meets_backup and not chain.continues_backup(header)
+            return meets_backup and not (chain.continues_backup(header) or chain.may_continue_backup(header))
         taken_at = self._selection.taken_at
         # The backup's time is rounded down. An increment that was saved after it must have all its writes.
         if taken_at is None or header.not_after - 1 <= taken_at:
+            return False
+        # Or else its member was stopped or cut off, or has a wrong clock.
+        if chain.precedes_backup(header):
             return False
         checkpoint = header.checkpoint
         if checkpoint and checkpoint.index == header.last and checkpoint.revision != chain.ending.revision:

@@ -11,7 +11,14 @@ import typing as t
 
 from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
 from ..._formats.bbolt.database_content import read_content
-from ..._formats.bbolt.key_history import HistorySample, histories_differ, lacks_sample, newest_puts, sample_history
+from ..._formats.bbolt.key_history import (
+    HistorySample,
+    first_put_up_to,
+    histories_differ,
+    lacks_sample,
+    newest_puts,
+    sample_history,
+)
 from ..._formats.raft.origin import EntryReached, OriginReader, StoredPut
 from ..data.database_file import database_path, open_database
 from ..data.raft_files import Unreadable, read_entries
@@ -55,6 +62,15 @@ def read_ending(snapshot: str) -> Ending:
             for fields in newest_puts(read_at, _SAMPLED_PUTS)
         ]
     return Ending(content.consistent_index or 0, content.term or 0, revision, puts, content.origin)
+
+
+def read_put(snapshot: str, revision: int) -> StoredPut | None:
+    """Returns the put with which a revision of a snapshot begins, or None if it has none. Raises OSError."""
+    with open_database(snapshot) as (read_at, _size, _in_use):
+        fields = first_put_up_to(read_at, revision) or {}
+    if fields.get("mod_revision") != revision:
+        return None
+    return StoredPut(fields.get("key", b""), fields.get("value", b""), age=0)
 
 
 def log_difference(ending: Ending, paths: Paths) -> str:

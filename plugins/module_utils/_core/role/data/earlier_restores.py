@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from ...backup.later_writes.state import KnownState
-from ...backup.point_in_time import Candidate
+from ...backup.point_in_time import Candidate, again_label
 from ...records.snapshots import EarlierRestores, RestoreRecord, SavedReplay
 from ...refusals import refusal as codes
 from ...refusals import terms
@@ -75,11 +75,6 @@ def replayed_index(run: Run, cluster_id: str) -> int:
     """Returns the last entry that the restore of this cluster has replayed, or 0 if that is not recorded."""
     records = [record for host in run.everywhere for record in host.logs["earlier"]["records"]]
     return max((record["last_index"] for record in records if record["cluster_id"] == cluster_id), default=0)
-
-
-def again_label(cluster_id: str) -> str:
-    """Returns the etcd_cluster_restore_again with which a restore replaces the cluster that an earlier one has made."""
-    return f"after-{cluster_id}"
 
 
 def check_unchanged(run: Run, cluster_id: str, databases: t.Sequence[KnownState]) -> t.Iterator[Refusal]:

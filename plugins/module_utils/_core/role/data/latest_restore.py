@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from ...backup.later_writes.latest import Latest
 from ...backup.later_writes.state import WAL
+from ...backup.point_in_time import again_label
 from ..run.consents import needed_forget
 from ..run.state import Run
-from .earlier_restores import again_label, started_clusters
+from .earlier_restores import started_clusters
 from .key_commands import accepted_codes
 from .later_sources import successors
 from .later_states import known_states

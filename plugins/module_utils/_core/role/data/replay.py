@@ -10,6 +10,7 @@ import typing as t
 from ...archive import target
 from ...backup import point_in_time
 from ...backup.checkpoints import Checkpoint
+from ...backup.origin import parse_origin
 from ...backup.point_in_time import END, NO_LOG, Candidate, Choice
 from ...output.failed_result import kind_of, with_next_step
 from ...output.lines import wrap
@@ -117,8 +118,10 @@ def _readable_logs(host: Run) -> list[LogData]:
 
 
 def _has_wal_or_nothing(host: Run, backup: point_in_time.Backup) -> bool:
-    """Returns whether a host has a readable WAL of the backup's cluster, or no part of a member's data."""
-    has_wal = any(point_in_time.is_same_cluster(backup, log) and not log["suffix"] for log in _readable_logs(host))
+    """Returns whether a host has a readable WAL of the backup's cluster or of an earlier one, or no member data."""
+    replaced = parse_origin(host.snapshot_contents["origin"], backup.cluster_id or "").replaces
+    logs = [log for log in _readable_logs(host) if not log["suffix"]]
+    has_wal = any(point_in_time.is_same_cluster(backup, log) or log["cluster_id"] in replaced for log in logs)
     return has_wal or host.observed["host"]["data_dir"]["state"] in (ABSENT, EMPTY, STAGED)
 
 

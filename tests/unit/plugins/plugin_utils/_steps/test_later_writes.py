@@ -240,3 +240,10 @@ def test_an_encrypted_backup_is_decrypted_only_before_a_refusal(monkeypatch, is_
         step = apply(run)
 
     assert (step.outcome == REFUSED) == (not identity)
+
+
+@pytest.mark.parametrize(("replaced", "expected"), [("c0", "ok"), ("c9", "wal_mismatch")])
+def test_a_backup_is_the_end_on_hosts_that_have_returned_to_the_cluster_before_it(replaced, expected):
+    run = with_member(on_empty_hosts("end"), "h1", 5, 5, "c0")
+    run.shared["snapshot"]["origin"] = Origin("c1", "etcd", replaced, {replaced: 5}).text
+    assert outcome(run) == expected

@@ -245,3 +245,30 @@ def test_no_two_uploads_have_the_same_name(tmp_path, monkeypatch, is_encrypted):
     names = log.read_text().split()
 
     assert len(set(names)) == len(names) == 2 * len(NAMES) * 4
+
+
+@pytest.mark.parametrize(("saved", "expected"), [("cd", "abcdef"), ("xy", "abxy")])
+def test_late_increment_of_a_stopped_member_is_no_fork_unless_it_has_other_writes(
+    tmp_path, monkeypatch, saved, expected
+):
+    bucket = ScriptedBucket(tmp_path, monkeypatch, "ab")
+    bucket.back_up("n1")
+    bucket.hosts["n1"].write(saved)
+    bucket.hosts["n2"].write("cdef")
+    bucket.back_up("n2")
+    bucket.save("", "n1")
+
+    assert bucket.restored() == expected
+
+
+def test_increment_whose_predecessor_is_lost_leaves_a_gap_and_no_fork(tmp_path, monkeypatch):
+    bucket = ScriptedBucket(tmp_path, monkeypatch, "ab")
+    bucket.back_up("n1")
+    bucket.save("cd", "n1")
+    bucket.back_up("n2")
+    bucket.save("ef", "n1")
+    for path in (*bucket.backups("n1"), bucket.increments("n1")[0]):
+        path.unlink()
+
+    assert (bucket.restored(), bucket.selected.archive["is_ambiguous"]) == ("wal_incomplete", False)
+    assert bucket.restored("4") == "abcd"
