@@ -907,14 +907,16 @@ releases:
         called damaged, and the refusal for the resulting gap names the identity.
       - restore, etcd_backup - a replay to ``end`` is refused if a later backup shows
         a change of users or roles that it lacks.
-      - restore, recover - the command for the latest state has the confirmations
-        that it needs, and says if that state is of another history.
+      - restore, etcd_backup - the late increments of a member that was stopped, or
+        has a wrong clock, are no longer taken for a fork.
       - restore, recover, deploy, etcd_snapshot_restore, etcd_authentication - refuse
         a new root password of more than 72 bytes with ``limit_exceeded``, instead
         of cutting it or failing after other changes.
       - restore, recover, etcd_backup, etcd_snapshot_restore - the files of an earlier
         cluster with the same ID are no longer taken for later writes, or offered
         as the latest state.
+      - restore, recover, status - the command for the latest state has the confirmations
+        that it needs, and says if that state is of another history.
       - restore_keys - a printed command accepts ``other_cluster_backup`` and ``unmatched_pattern``
         where it needs them, and says if its backup is of another cluster or history.
         The advice to accept a code keeps the codes that were already accepted.

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ...module_utils._core.backup.later_writes.state import KnownState
 from ...module_utils._core.diagnosis import failures
 from ...module_utils._core.diagnosis.copies import hosts_to_compare
 from ...module_utils._core.diagnosis.diagnose import Diagnosis
@@ -71,6 +72,14 @@ def _planners(step: Step) -> offers.Planners:
 
         return plan
 
+    def plan_recovery(request: t.Mapping[str, t.Any]) -> Result:
+        plan = ask(recovery_plan.plan_recovery)
+        answer = plan(request)
+        known = [KnownState(**fields) for fields in request["known_states"]]
+        if not later_writes.may_be_overturned(run, answer, known):
+            return answer
+        return plan({**request, "known_states": [state._asdict() for state in later_writes.decrypted(step, known)]})
+
     def read_data(host: str) -> Result:
         calls = later_writes.describe_call(run.of(host)), recover.read_data_dir_call(run.of(host))
         described, data = (step.probe(call.optional().on(host)) for call in calls)
@@ -83,7 +92,7 @@ def _planners(step: Step) -> offers.Planners:
         plan_cluster=ask(cluster_plan.plan_deployment),
         plan_removal=ask(etcd_member.ensure_member),
         plan_disarming=ask(etcd_alarm.disarm_alarms),
-        plan_recovery=ask(recovery_plan.plan_recovery),
+        plan_recovery=plan_recovery,
         read_data=read_data,
     )
 

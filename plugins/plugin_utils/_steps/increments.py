@@ -63,15 +63,16 @@ def _with_other_sources(run: Run, refusal: Refusal, archive: ArchiveData | None)
     """Adds the advice to use a file or a member's database with later writes to the refusal of a replay to `end`."""
     result = later_states.end_state(run, archive, None)
     later = later_states.lacking_states(run, result, later_states.known_states(run))
-    candidates = later_states.successor_states(run, result) or later
-    latest = find_latest(result, candidates, later_states.stored_states(run))
+    successors = later_states.successor_states(run, result)
+    latest = find_latest(result, successors or later, later_states.stored_states(run))
     if latest and latest.until == END:
         if latest.state.restore_from == run.options["restore_from"]:
             return refusal
         step = latest_step(with_confirmations(run, latest))
         return refusal._replace(next_step=in_order(step, refusal.next_step))
-    if later and later[0].kind == DATABASE and not run.operation.copies_keys:
-        recovery = advise("To keep the later writes in {}, run {}.", later[0].label, terms.RECOVER)
+    databases = [state for state in (*successors, *later[:1]) if state.kind == DATABASE]
+    if databases and not run.operation.copies_keys:
+        recovery = advise("To keep the later writes in {}, run {}.", databases[0].label, terms.RECOVER)
         return refusal._replace(next_step=in_order(recovery, refusal.next_step))
     return refusal
 

@@ -12,7 +12,7 @@ from ...module_utils._core.backup.later_writes.latest import find_latest
 from ...module_utils._core.backup.later_writes.refusal import later_writes_refusal
 from ...module_utils._core.backup.later_writes.state import KnownState
 from ...module_utils._core.backup.point_in_time import again_label
-from ...module_utils._core.refusals.refusal import Refusal
+from ...module_utils._core.refusals.refusal import LATER_WRITES_EXIST, Refusal
 from ...module_utils._core.role.data import later_states, latest_restore, restore_source
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import member_logs
@@ -43,9 +43,14 @@ def states_in(run: Run, described: Result) -> list[Result]:
     return [state._asdict() for state in states]
 
 
-def can_decrypt(run: Run, known: t.Iterable[KnownState]) -> bool:
+def _can_decrypt(run: Run, known: t.Iterable[KnownState]) -> bool:
     """Returns whether the run's identity may show more of these states, such as that one is of an earlier cluster."""
     return bool(run.options.get("backup_identity")) and any(map(is_unread, known))
+
+
+def may_be_overturned(run: Run, result: Result, known: t.Iterable[KnownState]) -> bool:
+    """Returns whether a call was refused for later writes that may be in an encrypted backup of an earlier cluster."""
+    return (result.get("refusal") or {}).get("code") == LATER_WRITES_EXIST and _can_decrypt(run, known)
 
 
 def decrypted(step: Step, known: t.Sequence[KnownState]) -> list[KnownState]:
@@ -62,7 +67,7 @@ def require_complete(step: Step, result: KnownState, restored_cluster_id: str = 
     run = step.run
     known = later_states.known_states(run)
     later = later_states.lacking_states(run, result, known, is_finished=bool(restored_cluster_id))
-    if later and can_decrypt(run, known):
+    if later and _can_decrypt(run, known):
         known = decrypted(step, known)
         later = later_states.lacking_states(run, result, known, is_finished=bool(restored_cluster_id))
     if not later:

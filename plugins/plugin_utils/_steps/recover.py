@@ -10,7 +10,7 @@ import typing as t
 from ...module_utils._core.backup.later_writes.state import KnownState
 from ...module_utils._core.backup.recovery import START
 from ...module_utils._core.records.cluster import Membership
-from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, LATER_WRITES_EXIST, QUORUM_ALIVE, Refusal
+from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, QUORUM_ALIVE, Refusal
 from ...module_utils._core.role.data import disposal, later_states, restoration
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import conditions, host_prerequisites
@@ -82,8 +82,7 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
     try:
         result = _request_plan(step, known)
     except End as end:
-        is_for_later_writes = (end.result.get("refusal") or {}).get("code") == LATER_WRITES_EXIST
-        if not (is_for_later_writes and later_writes.can_decrypt(run, known)):
+        if not later_writes.may_be_overturned(run, end.result, known):
             raise
         result = _request_plan(step, later_writes.decrypted(step, known))
     recovers = result["action"] == "recover"

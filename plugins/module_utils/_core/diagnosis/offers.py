@@ -44,7 +44,8 @@ class Offer(t.NamedTuple):
 class Objection(t.NamedTuple):
     """The refusal with which a suggested playbook would fail.
 
-    `instead` is a restore that it has the evidence for, and `caveat` what it says after that command.
+    `instead` is a restore that it has the evidence for, and `caveat` what it says after that command. `loss` is
+    the recovery that gives up the writes which that restore would keep.
     """
 
     code: str
@@ -52,6 +53,7 @@ class Objection(t.NamedTuple):
     next_step: Text
     instead: Offer | None = None
     caveat: str = ""
+    loss: Text = ""
 
 
 Objections = t.Mapping[Offer, Objection]

@@ -102,7 +102,9 @@ def _last_resort_step(roster: Roster, is_alternative: bool) -> Text:
     if objection and objection.instead:
         command = terms.playbook("restore", **dict(objection.instead.variables))
         restore = _on_reachable_hosts(roster, advise("restore the latest saved state ({})", command))
-        return in_order(recovery, advise("If the quorum cannot return, {}.", restore) + objection.caveat)
+        step = advise("If the quorum cannot return, {}.", restore) + objection.caveat
+        # With a caveat, the restore may not be what the user wants, or can run.
+        return in_order(recovery, step, objection.loss if objection.caveat else "")
     lost = [host.observed for host in roster.lost]
     has_usable_data = any(result not in lost for result in with_data)
     if has_usable_data or (objection and objection.code != codes.NO_SURVIVOR):

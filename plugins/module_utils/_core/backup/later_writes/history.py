@@ -53,18 +53,16 @@ def is_superseded(state: KnownState, newer: KnownState, known: t.Sequence[KnownS
     if has_other_puts(state, newer):
         is_fork = _matching_puts(state, newer)[0] and (is_abandoned(state, newer) or is_below(newer.term, state.term))
         return not is_fork
-    return _has_started_again(state, newer, known)
+    # The puts cannot be compared, as in an encrypted file. The member that has sent it must be behind it too.
+    logs = (log for log in known if log.kind == WAL and state.member_id and log.member_id == state.member_id)
+    return seems_superseded(state, newer) and any(_is_behind(log, state) for log in logs)
 
 
-def _has_started_again(saved: KnownState, newer: KnownState, known: t.Sequence[KnownState]) -> bool:
-    """Returns whether both a newer file and the member that has sent a file are behind that file.
-
-    This is the evidence for files whose puts cannot be compared, such as encrypted ones.
-    """
-    if saved.kind not in (BACKUP, INCREMENT) or newer.kind not in (BACKUP, INCREMENT) or newer.is_stale:
-        return False
-    logs = (state for state in known if state.kind == WAL and saved.member_id and state.member_id == saved.member_id)
-    return _is_behind(newer, saved) and any(_is_behind(log, saved) for log in logs)
+def seems_superseded(saved: KnownState, newer: KnownState) -> bool:
+    """Returns whether a newer file is behind a saved state. The cluster has started again, or a clock is wrong."""
+    are_files = {saved.kind, newer.kind} <= {BACKUP, INCREMENT} and not newer.is_stale
+    is_newer = saved.is_same_cluster(newer) and is_below(saved.time, newer.time)
+    return are_files and is_newer and _is_behind(newer, saved) and not has_same_puts(saved, newer)
 
 
 def _is_behind(state: KnownState, compared: KnownState) -> bool:

@@ -11,7 +11,14 @@ from ...refusals.refusal import LATER_WRITES_EXIST
 from ..names import ENCRYPTED_EXTENSION
 from ..point_in_time import END
 from .containment import contains
-from .history import has_other_puts, is_abandoned, is_superseded, without_earlier_histories
+from .history import (
+    has_other_puts,
+    has_same_puts,
+    is_abandoned,
+    is_superseded,
+    seems_superseded,
+    without_earlier_histories,
+)
 from .rule import later_states
 from .state import WAL, KnownState, with_known_identity
 
@@ -19,7 +26,7 @@ from .state import WAL, KnownState, with_known_identity
 class Latest(t.NamedTuple):
     """The latest `state` that any file leads to, and the values of the variables with which `restore` reaches it.
 
-    is_other_history: whether the cluster is known to have another history than that state has.
+    is_other_history: whether anything suggests that the refused result has another history than that state.
     needs_identity: whether its backup is encrypted, and no identity is known to be set.
     """
 
@@ -55,7 +62,7 @@ def find_latest(result: KnownState, later: t.Sequence[KnownState], known: t.Sequ
         reached = _reach(latest, sources, later)
         if reached is None:
             continue
-        is_other_history = _is_other_history(reached, result)
+        is_other_history = _is_other_history(reached, result, known)
         if not (is_other_history or contains(reached, result)):
             continue
         left = later_states(reached, later)
@@ -77,9 +84,11 @@ def _has_ended(state: KnownState, known: t.Sequence[KnownState]) -> bool:
     return is_left or any(is_superseded(state, newer, known) for newer in known if not newer.is_stale)
 
 
-def _is_other_history(reached: KnownState, result: KnownState) -> bool:
+def _is_other_history(reached: KnownState, result: KnownState, known: t.Iterable[KnownState]) -> bool:
+    if not reached.is_same_cluster(result) or has_other_puts(reached, result):
+        return True
     is_fork = is_abandoned(result, reached) or is_abandoned(reached, result)
-    return is_fork or has_other_puts(reached, result) or not reached.is_same_cluster(result)
+    return is_fork or (not has_same_puts(reached, result) and any(seems_superseded(reached, newer) for newer in known))
 
 
 def _reach(latest: KnownState, sources: t.Iterable[KnownState], later: t.Iterable[KnownState]) -> KnownState | None:

@@ -24,6 +24,7 @@ from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import FOREIGN, Advice, advise, in_order, next_step_in, remedies_of
 from ...refusals.refusal import Refusal, combine_refusals
+from ...refusals.remedy import Remedy
 from ...service.jobs import ARCHIVE
 from ...state.finding import Finding
 from ..data.rebuild import usable_data
@@ -238,16 +239,22 @@ def _objection_to_recovery(run: Run, observation: Observation, offer: Offer, pla
     objection = objection_in(answer, observation.context)
     if not (objection and objection.code in _AGAINST_RECOVERY):
         return None
-    for remedy in remedies_of(next_step_in(answer["refusal"]), observation.context):
+    return _with_alternatives(objection, remedies_of(next_step_in(answer["refusal"]), observation.context))
+
+
+def _with_alternatives(objection: Objection, remedies: t.Iterable[Remedy]) -> Objection:
+    """Adds the restore that a refused recovery has advised, and the recovery that gives up the later writes."""
+    for remedy in remedies:
         advised = offer_in(remedy)
-        if advised and "restore_until" in dict(advised.variables):
-            caveat = remedy.text.partition(f"{remedy.commands[0].text}.")[2]
-            return objection._replace(instead=advised, caveat=caveat)
         variables = {name: value for command in remedy.commands for name, value in command.variables}
-        if {"accept", "recover_from"} <= variables.keys():
+        if advised and "restore_until" in variables:
+            objection = objection._replace(
+                instead=advised, caveat=remedy.text.partition(f"{remedy.commands[0].text}.")[2]
+            )
+        elif {"accept", "recover_from"} <= variables.keys():
             recovery = terms.playbook("recover", **variables)
             loss = advise("To lose those writes, and only if the other members will never return, run {}.", recovery)
-            return objection._replace(next_step=in_order(objection.next_step, loss))
+            objection = objection._replace(next_step=in_order(objection.next_step, loss), loss=loss)
     return objection
 
 

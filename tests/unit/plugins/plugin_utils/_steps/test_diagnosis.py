@@ -9,6 +9,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_wri
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.refusal import later_writes_refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.later_writes.state import KnownState
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import known_states
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import later_writes
 
 from tests.support.module_results import default_result, error, refused
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, Incident
@@ -176,6 +178,22 @@ def test_a_later_backup_is_advised_instead_of_a_recovery():
     assert [state["host"] for state in step.args("recovery_plan")["known_states"]] == list(HOSTS)
     assert playbooks(outage) == ["restore"]
     assert "-e etcd_cluster_restore_from=/later.db -e etcd_cluster_restore_until=end" in outage["next_step"]
+
+
+def test_an_encrypted_backup_is_compared_before_it_is_advised(monkeypatch):
+    incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
+    for host in HOSTS:
+        incident.of[host]["options"]["backup_identity"] = "/identity.txt"
+    saved = KnownState("backup", "/trial.db.age", "c1", raft_index=30, backup="/trial.db.age")
+    monkeypatch.setattr(later_writes, "states_on_controller", lambda _directory: [saved])
+    monkeypatch.setattr(known_states, "read_backup_state", lambda *_arguments: saved._replace(put_digests=[(2, 1)]))
+
+    def plan(call):
+        is_compared = all(state["put_digests"] for state in call.args["known_states"])
+        return refused("recovery_unconfirmed" if is_compared else "later_writes_exist")
+
+    outage = diagnosed("diagnosis.status", incident, recovery_plan=plan).result["findings"][0]
+    assert playbooks(outage)[0] == "recover"
 
 
 def test_the_planner_of_a_recovery_connects_like_the_query_and_gets_no_consent():

@@ -76,6 +76,13 @@ def test_the_printed_command_stays_in_the_real_history():
     assert (latest.variables, latest.is_other_history) == ({"restore_from": "newer", "restore_until": "end"}, False)
 
 
+@pytest.mark.parametrize(("newer", "is_announced"), [([ENCRYPTED_REAL], True), ([], False)])
+def test_a_file_that_cannot_be_compared_is_offered_with_the_doubt_of_a_newer_one(newer, is_announced):
+    known = [ENCRYPTED_TRIAL, *newer]
+
+    assert find_latest(LOG, later_states(LOG, known), known).is_other_history is is_announced
+
+
 def test_the_cluster_that_was_created_later_counts_like_a_successor():
     later_trial = TRIAL._replace(path="later", raft_index=60, revision=55)
     known = [later_trial, REAL]

@@ -220,10 +220,13 @@ def test_a_refusal_that_offers_a_rebuild_is_verified():
     assert discarding_offer(refused("data_lost", terms.START), PLAYBOOK) is None
 
 
-def test_writes_that_no_restore_reaches_leave_the_recovery_that_gives_them_up():
+@pytest.mark.parametrize("is_other_history", [None, False, True])
+def test_recovery_that_gives_up_later_writes_is_advised_unless_a_restore_surely_keeps_them(is_other_history):
     incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
     later = [KnownState(BACKUP, "monday.db", "c1")]
-    refusal = later_writes_refusal(later, None, [], "restore", terms.setting("survivor", "n1"))
+    source = later[0]._replace(restore_from="monday.db")
+    latest = None if is_other_history is None else Latest(source, "end", is_other_history=is_other_history)
+    refusal = later_writes_refusal(later, latest, [], "restore", terms.setting("survivor", "n1"))
 
     def plan(request):
         return refused("recovery_unconfirmed") if request["accept"] else refusal_result(refusal)
@@ -233,4 +236,7 @@ def test_writes_that_no_restore_reaches_leave_the_recovery_that_gives_them_up():
     ).findings
 
     offers = {offer[:2] for finding in findings for offer in offers_in(finding.next_step, PLAYBOOK)}
-    assert offers == {("recover", (("accept", "later_writes_exist"), ("recover_from", "n1")))}
+    recoveries = [variables for playbook, variables in offers if playbook == "recover"]
+    assert recoveries == (
+        [] if is_other_history is False else [(("accept", "later_writes_exist"), ("recover_from", "n1"))]
+    )
