@@ -50,12 +50,11 @@ def choose_source(step: Step, bundle: Bundle | None) -> Choice | Refusal:
     archive = bundle["archive"] if bundle else None
     if isinstance(choice, Refusal):
         return _with_other_sources(run, choice, archive)
-    later_writes.require_accepted(step, fork_refusal(archive, run.options["accept"]))
     result = later_states.end_state(run, archive, choice)
     is_replayed_later = replay.has_binary(run, choice) or not run.check_mode
     if is_replayed_later and result != later_states.backup_state(run):
         result = later_states.with_latest_users(run, result)
-    later_writes.require_complete(step, result)
+    later_writes.require_complete(step, result, fork=fork_refusal(archive, run.options["accept"]))
     return choice
 
 

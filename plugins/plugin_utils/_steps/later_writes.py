@@ -12,7 +12,7 @@ from ...module_utils._core.backup.later_writes.latest import find_latest
 from ...module_utils._core.backup.later_writes.refusal import later_writes_refusal
 from ...module_utils._core.backup.later_writes.state import KnownState
 from ...module_utils._core.backup.point_in_time import again_label
-from ...module_utils._core.refusals.refusal import LATER_WRITES_EXIST, Refusal
+from ...module_utils._core.refusals.refusal import LATER_WRITES_EXIST, Refusal, combine_refusals
 from ...module_utils._core.role.data import later_states, latest_restore, restore_source
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._functions import member_logs
@@ -59,10 +59,13 @@ def decrypted(step: Step, known: t.Sequence[KnownState]) -> list[KnownState]:
         return with_decrypted(known, step.identity(), _plaintext.new_directory())
 
 
-def require_complete(step: Step, result: KnownState, restored_cluster_id: str = "") -> None:
+def require_complete(
+    step: Step, result: KnownState, restored_cluster_id: str = "", fork: Refusal | None = None
+) -> None:
     """Refuses a result that lacks writes whose loss is not confirmed, and shows the command for the latest state.
 
     If an earlier run has already restored that result, `restored_cluster_id` is the cluster that it has created.
+    `fork` is the refusal for an abandoned history. Its consent also covers later writes, so both are reported at once.
     """
     run = step.run
     known = later_states.known_states(run)
@@ -71,12 +74,13 @@ def require_complete(step: Step, result: KnownState, restored_cluster_id: str = 
         known = decrypted(step, known)
         later = later_states.lacking_states(run, result, known, is_finished=bool(restored_cluster_id))
     if not later:
+        require_accepted(step, fork)
         return
     latest = find_latest(result, later, known)
     if latest and restored_cluster_id:
         latest = latest._replace(again=again_label(restored_cluster_id))
     latest = latest and latest_restore.with_confirmations(run, latest)
-    refusal = later_writes_refusal(later, latest, run.options["accept"])
+    refusal = combine_refusals([later_writes_refusal(later, latest, run.options["accept"]), *filter(None, [fork])])
     if latest and not refusal.is_accepted(run.options["accept"]):
         step.show(restore_source.latest_state_text(run, latest))
     require_accepted(step, refusal)

@@ -105,9 +105,10 @@ def _filled_in(site, files, request, outcome):
     if source.endswith("@CLUSTER"):
         directory = source.removesuffix("@CLUSTER")
         sources = [f"{directory}@{label}" for label in _own_labels(site, files, directory, outcome.output)]
-        if request.entry_point == "restore":
-            return [command for command in reversed(_printed(outcome.output)) if command.get("restore_from") in sources]
-        return [request.changed(restore_from=named) for named in reversed(sources)]
+        printed = _printed(outcome.output) if request.entry_point == "restore" else []
+        listed = [command for command in reversed(printed) if command.get("restore_from") in sources]
+        # The listing has no command for a cluster without a backup.
+        return listed or [request.changed(restore_from=named) for named in reversed(sources)]
     if request.get("recover_from") == "NAME":
         hosts = [site.hosts[file.place] for file in files if file.kind == DATABASE]
         return [request.changed(recover_from=host.member.name) for host in hosts]

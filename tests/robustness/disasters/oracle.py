@@ -19,6 +19,10 @@ class Oracle:
         self._ledger = site.ledger
         self._cluster_ids = site.cluster_ids
         self._request = request
+        directories = (site.backup_dir, *(host.backup_dir for host in site.hosts.values()))
+        records = [record for directory in directories for record in directory.glob("*.json")]
+        # The record of a lost backup may show writes that no other file has.
+        self._has_lone_record = any(not record.with_suffix("").exists() for record in records)
         self._hosts_with_wal = {
             name for name, host in site.hosts.items() if any(host.member.data_dir.glob("member/wal/*.wal"))
         }
@@ -113,7 +117,14 @@ class Oracle:
         # `forget` gives up only readable databases, and a WAL does not show whether its last entries are writes.
         with_database = {file.place for file in self.files if file.kind == DATABASE}
         has_bare_wal = bool(is_confirmed and self._hosts_with_wal - with_database)
-        doubts = (self.forked, lacks_wal, has_bare_wal, may_be_later, is_replaced and not is_confirmed)
+        doubts = (
+            self.forked,
+            lacks_wal,
+            has_bare_wal,
+            self._has_lone_record,
+            may_be_later,
+            is_replaced and not is_confirmed,
+        )
         return self.own_writes() == self.needed and not any(doubts)
 
     def _reachable(self, gathers, bases=None):

@@ -199,6 +199,8 @@ class Trial:
         codes = {"advice", *CONFIRMATIONS}
         if len({file.cluster_id for file in self.files if file.place == DOWNLOAD}) > 1:
             codes.add("ambiguous_source")
+        if len({file.cluster_id for file in self.files if file.kind in (DATABASE, WAL)}) > 1:
+            codes.add("cluster_id_mismatch")
         if self.site.resumed_data():
             codes.add("quorum_can_return")
         return codes

@@ -15,7 +15,7 @@ from ..backup.point_in_time import END, entry_not_committed
 from ..backup.restore_checks import check_snapshot_version
 from ..records.snapshots import ArchiveData
 from ..refusals import refusal as codes
-from ..refusals.refusal import Refusal, run_checks
+from ..refusals.refusal import Refusal, combine_refusals, run_checks
 from ..state import versions
 from .histories import Series
 from .states import replayed_state
@@ -93,8 +93,10 @@ def check_complete(
     playbook = "restore" if latest and is_file(latest.state.restore_from) else ""
     if latest:
         latest = latest._replace(accept=[*accept, *latest.accept], needs_identity=False)
-    refusal = later_writes_refusal(later, latest, accept, playbook) if later else None
-    return run_checks([lambda: fork_refusal(archive, accept), lambda: refusal], accept)
+    lacking = later_writes_refusal(later, latest, accept, playbook) if later else None
+    # One consent covers both, so they are reported at once.
+    refusals = [refusal for refusal in (lacking, fork_refusal(archive, accept)) if refusal]
+    return run_checks([lambda: combine_refusals(refusals) if refusals else None], accept)
 
 
 def needed_release(cluster_version: str | None, recorded: str) -> Needed:

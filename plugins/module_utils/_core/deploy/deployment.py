@@ -108,7 +108,7 @@ def deploy(cluster: Cluster | None, hosts: t.Sequence[Host], overrides: Override
         check_unique_identities(hosts)
         or check_cloned_data_dirs(hosts)
         or check_dirs_unchanged(hosts, overrides)
-        or check_interrupted_restore(cluster, hosts)
+        or check_interrupted_restore(cluster, hosts, overrides)
         or check_data_present(cluster, hosts, overrides)
         or check_single_cluster(cluster, hosts)
     )

@@ -152,7 +152,7 @@ def _previous_dir(host: Host, desired_dir: str, process_dir: str, configured_dir
     return ""
 
 
-def check_interrupted_restore(cluster: Cluster | None, hosts: t.Sequence[Host]) -> Refusal | None:
+def check_interrupted_restore(cluster: Cluster | None, hosts: t.Sequence[Host], overrides: Overrides) -> Refusal | None:
     """Refuses to bootstrap or start a cluster while a host has only the staged data of a restore."""
     staged = [host for host in hosts if host.data_dir.state == STAGED]
     if cluster is not None or not staged:
@@ -160,7 +160,7 @@ def check_interrupted_restore(cluster: Cluster | None, hosts: t.Sequence[Host]) 
     return Refusal(
         codes.RESTORE_INTERRUPTED,
         "; ".join(f"on {host.name}, {host.data_dir.reason}" for host in staged),
-        terms.FINISH_RESTORE,
+        terms.finish_restore(overrides.cluster_name),
     )
 
 

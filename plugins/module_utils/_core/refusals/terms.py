@@ -76,6 +76,15 @@ def replacing_restore(cluster_name: str, restore_from: str = "FILE", restore_unt
     return playbook("restore", **{name: value for name, value in variables.items() if value})
 
 
+def finish_restore(cluster_name: str) -> Advice:
+    """Returns the sentences that say how to finish an interrupted restore or recovery."""
+    return advise(
+        "Finish it with the same snapshot ({}). After a recovery, that is the newest backup. Data from before the "
+        "restore is in member-before-restore-*.",
+        replacing_restore(cluster_name),
+    )
+
+
 def _command(text: str, action: str, variables: t.Mapping[str, str]) -> Command:
     """Builds a command for the operator, working out which members it acts on and whether it discards data."""
     targets = tuple(variables[name] for name in ("member", "members") if name in variables)
@@ -211,11 +220,6 @@ IF_ALL_HOSTS_ARE_LOST = advise(
 RESTORE_QUORUM = in_order(
     advise("Start the stopped members ({}).", START),
     advise("If they are permanently lost, recover the cluster ({}).", RECOVER),
-)
-FINISH_RESTORE = advise(
-    "Finish it with the same snapshot ({}). After a recovery, that is the newest backup. Data from before the restore "
-    "is in member-before-restore-*.",
-    RESTORE,
 )
 LOG_IN = Advice(
     "Set username and password to those of a user with the root role.",

@@ -133,7 +133,7 @@ def _other_cluster_problems(run: Run) -> t.Iterator[Problem]:
     if is_restore_unfinished(identified):
         is_staged = any(host["data_dir"]["state"] == STAGED for host in run.hosts)
         code = codes.RESTORE_INTERRUPTED if is_staged else codes.CLUSTER_ID_MISMATCH
-        refusal = identified.refusal("A restore was interrupted. " + terms.FINISH_RESTORE)
+        refusal = identified.refusal("A restore was interrupted. " + terms.finish_restore(run.options["name"]))
         yield Problem(Guard.ONE_CLUSTER, refusal._replace(code=code))
         return
     if any(cluster.is_running for cluster in identified.others) or _recovers_predecessor(run, identified):

@@ -259,3 +259,10 @@ def test_a_gap_in_a_replaced_cluster_leads_to_its_successor_first(step_with):
     with_state(run, "", "backup", 10**9, 10**9, "c2", origin_text=origin, restore_from="/successor")
     advice = step_of(step_with(run, WITH_GAP).result)
     assert advice.index("restore_from=/successor") < advice.index("restore_until=15")
+
+
+def test_the_consent_for_a_fork_is_not_asked_without_the_later_backup_that_it_would_cover(step_with):
+    run = with_state(without_data(replaying()), "", "backup", 30, 30, restore_from="/later")
+    step = step_with(run, {"fork": "two histories"})
+    assert (step.outcome, "two histories" in step.result["msg"]) == ("later_writes_exist", True)
+    assert "restore_from=/later" in step_of(step.result)
