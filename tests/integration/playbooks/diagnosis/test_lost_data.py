@@ -83,9 +83,8 @@ def test_only_damaged_databases(site, tmp_path):
     site.on_all(fails_after(incidents.ZERO_DATABASE))
     cause = cause_of(site, "data_damaged", *NAMES)
     arguments = [one.replace("FILE", str(backup)) for one in arguments_in(cause["next_step"], "restore")]
-    # The intact WALs have later writes than the backup, and the damaged data needs a confirmation.
-    for code in ("later_writes_exist", "would_replace_data"):
-        (refused,) = site.failures("restore", *arguments)
-        assert refused["refusal"]["code"] == code
-        arguments += arguments_in(step_of(refused))
+    # The intact WALs have later writes than the backup.
+    (refused,) = site.failures("restore", *arguments)
+    assert refused["refusal"]["code"] == "later_writes_exist"
+    arguments += arguments_in(step_of(refused))
     assert site.failures("restore", *arguments) == []

@@ -41,6 +41,9 @@ def test_no_start_and_no_replay_is_advised(tmp_path):
 
         loss = step_of(site.failure("restore", **source))
         assert "restore_until" not in loss
-        assert "Start" not in step_of(site.failure("restore", **source, accept="later_writes_exist"))
-        site.play("restore", *arguments_in(loss.replace(" add ", " use ")), **source)
+        assert "etcd_cluster_forget=etcd" in arguments_in(loss.replace(" add ", " use "))
+        source["accept"] = "later_writes_exist"
+        replacement = step_of(site.failure("restore", **source))
+        assert "Start" not in replacement
+        site.play("restore", *arguments_in(replacement), **source)
         site.wait_healthy()
