@@ -17,6 +17,8 @@ from .state import BACKUP, INCREMENT, WAL, KnownState, is_at_most, is_below
 # One different put may be damage to a file, and the short digests of two different puts may be equal.
 _COMPARED_PUTS = 3
 _DIFFERENT_PUTS = 2
+# A directory may have thousands of backups. Each is compared only with this many of the newest.
+_WITNESSES = 20
 
 
 def _matching_puts(state: KnownState, compared: KnownState) -> list[bool]:
@@ -72,7 +74,7 @@ def _is_behind(state: KnownState, compared: KnownState) -> bool:
 def without_earlier_histories(result: KnownState, known: t.Sequence[KnownState]) -> list[KnownState]:
     """Returns the known states, except those of a cluster that had the result's ID before the result's was created."""
     # The time of a stale file, or of a copy, does not show when its cluster had that state.
-    confirmed = [state for state in known if not state.is_stale]
+    confirmed = sorted((state for state in known if not state.is_stale), key=lambda state: -(state.time or 0))
     current = [result]
     current += [
         state for state in confirmed if not (has_other_puts(state, result) or is_superseded(result, state, known))
@@ -80,5 +82,5 @@ def without_earlier_histories(result: KnownState, known: t.Sequence[KnownState])
     return [
         state
         for state in known
-        if has_same_puts(state, result) or not any(is_superseded(state, newer, known) for newer in current)
+        if has_same_puts(state, result) or not any(is_superseded(state, newer, known) for newer in current[:_WITNESSES])
     ]

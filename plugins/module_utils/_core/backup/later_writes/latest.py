@@ -57,9 +57,9 @@ def find_latest(result: KnownState, later: t.Sequence[KnownState], known: t.Sequ
     """
     result = with_known_identity(result, known)
     known = without_earlier_histories(result, known)
-    sources = [state for state in known if state.restore_from and not _has_ended(state, known)]
+    known.sort(key=lambda state: (state.rank[:2], not state.host), reverse=True)
     for latest in later:
-        reached = _reach(latest, sources, later)
+        reached = _reach(latest, known, later)
         if reached is None:
             continue
         is_other_history = _is_other_history(reached, result, known)
@@ -91,13 +91,17 @@ def _is_other_history(reached: KnownState, result: KnownState, known: t.Iterable
     return is_fork or (not has_same_puts(reached, result) and any(seems_superseded(reached, newer) for newer in known))
 
 
-def _reach(latest: KnownState, sources: t.Iterable[KnownState], later: t.Iterable[KnownState]) -> KnownState | None:
-    """Returns the furthest state in the history of `latest` that a source and any WALs lead to, if it is later."""
+def _reach(latest: KnownState, known: t.Sequence[KnownState], later: t.Iterable[KnownState]) -> KnownState | None:
+    """Returns the furthest state in the history of `latest` that a source and any WALs lead to, if it is later.
+
+    `known` is sorted, the preferred source first.
+    """
 
     def has_same_history(state: KnownState) -> bool:
         return state.is_same_cluster(latest) and not has_other_puts(state, latest)
 
-    best = max(filter(has_same_history, sources), key=lambda state: (state.rank[:2], not state.host), default=None)
+    sources = (state for state in known if state.restore_from and has_same_history(state))
+    best = next((state for state in sources if not _has_ended(state, known)), None)
     if best is None:
         return None
     logs = [state for state in later if state.kind == WAL and state.raft_index and has_same_history(state)]
