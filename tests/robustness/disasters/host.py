@@ -84,6 +84,12 @@ class Host:
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text)
 
+    def mark_ready(self):
+        """Deletes the files that the unit deletes once the member is ready."""
+        self.root.joinpath("etc/etcd/unfinished").unlink(missing_ok=True)
+        self.member.data_dir.joinpath("restore.snapshot").unlink(missing_ok=True)
+        self.inspections.clear()
+
     def run_job(self, job, endpoints):
         """Runs a timer's job. It may fail, as on a member without quorum."""
         reachable = [self.member.client_url] if self.is_cut_off else endpoints

@@ -237,6 +237,8 @@ class Site:
             if not host.member.is_running:
                 host.member.restart(wait=False)
         self._wait_healthy()
+        for host in self.hosts.values():
+            host.mark_ready()
         self._identify()
 
     def copy_disks(self):
