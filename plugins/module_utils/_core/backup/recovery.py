@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 import typing as t
 
 from ..refusals import refusal as codes
@@ -66,6 +67,7 @@ def recover(
     if codes.QUORUM_CAN_RETURN not in consent.accept:
         quorum_refusal = _check_quorum_lost(cluster, assessment)
     result = _state_of(_resuming_host(assessment, consent), known)
+    written_at = max((state.time or 0 for state in _own_states(result.member_id, known)), default=0)
     # The assessment has compared the members' WALs, which serve here only to tell the histories apart.
     known = [state for state in without_earlier_histories(result, known) if state.kind != WAL]
     # The loss needs the same consents as any recovery, unless the members can be started instead.
@@ -73,7 +75,8 @@ def recover(
     confirmation = _confirmation(assessment, chosen) if needs_consent else ""
     is_reverted = _is_reverted(assessment, result, known)
     known += _unusable_states(assessment, hosts)
-    later_writes = _check_later_writes(result, known, consent, confirmation, is_reverted)
+    doubtful_before = math.inf if is_reverted else written_at
+    later_writes = _check_later_writes(result, known, consent, confirmation, doubtful_before)
     if later_writes and not later_writes.is_accepted(consent.accept):
         return later_writes if is_reverted else quorum_refusal or later_writes
     if chosen.has_database_only and not (named and consent.database_only):
@@ -144,9 +147,12 @@ def _check_quorum_lost(cluster: Cluster | None, assessment: Assessment) -> Refus
 
 
 def _check_later_writes(
-    result: KnownState, known: t.Sequence[KnownState], consent: Consent, confirmation: Text, is_reverted: bool
+    result: KnownState, known: t.Sequence[KnownState], consent: Consent, confirmation: Text, doubtful_before: float
 ) -> Refusal | None:
-    """Refuses a recovery if a backup, an increment or an unusable member has writes that the result lacks."""
+    """Refuses a recovery if a backup, an increment or an unusable member has writes that the result lacks.
+
+    A state from before the Unix time `doubtful_before` may be of an earlier cluster, unless it has the result's puts.
+    """
     # Unlike a log, a database has a revision, which shows whether a backup with a higher index has any more writes.
     databases = [state for state in known if state.kind == DATABASE and is_at_most(state.raft_index, result.raft_index)]
     later = later_states(result, known, databases, consent.cluster_name)
@@ -156,8 +162,7 @@ def _check_later_writes(
     latest = find_latest(result, later, known)
     if latest:
         latest = latest._replace(accept=[*accept, *latest.accept], forget=consent.cluster_name)
-    if latest and is_reverted and not has_same_puts(latest.state, result):
-        # The members may just as well be of a cluster that was created again.
+    if latest and (latest.state.time or 0) < doubtful_before and not has_same_puts(latest.state, result):
         latest = latest._replace(is_other_history=True)
     return later_writes_refusal(later, latest, accept, "restore", confirmation)
 
@@ -194,12 +199,17 @@ def _is_reverted(assessment: Assessment, result: KnownState, known: t.Iterable[K
     return is_behind and not assessment.loss.is_possible
 
 
+def _own_states(member_id: str | None, known: t.Iterable[KnownState]) -> list[KnownState]:
+    """Returns the states of a member's database and WAL."""
+    return [state for state in known if state.kind in (DATABASE, WAL) and member_id and state.member_id == member_id]
+
+
 def _state_of(host: SurvivingData, known: t.Iterable[KnownState]) -> KnownState:
     """Returns the state with which the host's log ends, or else its usable data. Its `known` states have its puts."""
     directory = host.directory
     term, index = host.position
     member_id = hex_id_or_none(directory.member_id)
-    own = [state for state in known if state.kind in (DATABASE, WAL) and member_id and state.member_id == member_id]
+    own = _own_states(member_id, known)
     return KnownState(
         kind=DATABASE if host.has_database_only else WAL,
         path="the data",

@@ -98,8 +98,8 @@ def notes(latest: Latest) -> t.Iterator[Text]:
     """Yields the sentences that the user must read before restoring the latest state."""
     if latest.is_other_history:
         yield (
-            f"That state ({_details(latest.state)}) appears to be of another history, and may lack writes that the "
-            "refused run would have kept."
+            f"That state ({_details(latest.state)}) may be of another history, and lack writes that the refused "
+            "run would have kept."
         )
     if latest.needs_identity:
         yield advise("Its files are encrypted, so a restore needs {}.", terms.option("identity"))

@@ -259,6 +259,22 @@ def test_a_backup_that_a_majority_lacks_may_be_of_another_history(digests, is_an
     assert ("another history" in playbook_step(found)) is is_announced
 
 
+@pytest.mark.parametrize(
+    ("saved_at", "digests", "is_announced"),
+    [
+        pytest.param(1000, (), True, id="older than the survivor's data"),
+        pytest.param(1000, [(2, 1)], False, id="with the survivor's puts"),
+        pytest.param(3000, (), False, id="newer than the survivor's data"),
+    ],
+)
+def test_a_backup_that_is_ahead_of_the_only_survivor_may_be_of_another_history(saved_at, digests, is_announced):
+    survivor = left("m1")
+    own = saved("wal", 100, None, time=2000, member_id=hex_id(survivor.directory.member_id), put_digests=[(2, 1)])
+    backup = saved("backup", 130, 120, time=saved_at, restore_from="/b", put_digests=digests)
+    found = recover(None, [survivor], Consent(), [own, backup])
+    assert ("another history" in playbook_step(found)) is is_announced
+
+
 def test_the_restore_that_replaces_a_recovery_without_data_is_confirmed():
     found = recover(None, [blank("m1")], Consent(cluster_name="orders"))
     assert (found.code, "-e etcd_cluster_forget=orders" in playbook_step(found)) == ("no_survivor", True)
