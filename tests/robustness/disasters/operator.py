@@ -20,10 +20,6 @@ from .plan import HOSTS
 
 # These start the stopped members.
 _STARTS = ("deploy", "restart", "start")
-_WORDED = {
-    "Set etcd_cluster_restore_from to a": {"restore_from": "FILE"},
-    "unset etcd_cluster_restore_until": {"restore_until": ""},
-}
 
 
 def path_of(file):
@@ -50,7 +46,8 @@ def next_requests(site, files, refused, outcome):
     # `status` passes on the remedies of a recovery that would be refused.
     repeated = Request.of("recover") if refused.entry_point == "status" else refused
     for remedy in outcome.remedies:
-        for request in (*_as_worded(repeated, remedy.text, outcome.output), *_as_commanded(repeated, remedy)):
+        shown = _printed(outcome.output)[-1:] if "command above" in remedy.text else []
+        for request in (*shown, *_as_commanded(repeated, remedy)):
             yield from _filled_in(site, files, request, outcome)
 
 
@@ -67,15 +64,6 @@ def _as_commanded(refused, remedy):
             # Before it discards the data of one of two clusters, the operator must choose the other.
             requests = [Request.of("recover" if command.discards else "start")]
     return requests
-
-
-def _as_worded(refused, text, output):
-    """Yields the refused request with each change that a remedy describes in words, or shows above."""
-    if "command above" in text:
-        yield _printed(output)[-1]
-    for words, variables in _WORDED.items():
-        if words in text:
-            yield refused.changed(**variables)
 
 
 def _printed(output):

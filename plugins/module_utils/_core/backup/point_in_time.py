@@ -14,12 +14,13 @@ import typing as t
 from ..records.snapshots import Bundle, LogData
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Text, advise, in_order, join_advice
+from ..refusals.advice import Advice, Text, advise, in_order, join_advice
 from ..refusals.refusal import Refusal
 
 END = "end"
 _AGAIN = "restore_again"
-_WITHOUT_REPLAY = "To restore the backup as it is, unset etcd_cluster_restore_until."
+_WITHOUT_REPLAY = advise("To restore the backup as it is, use {}.", Advice("no until", terms.setting("until", "")))
+_OTHER_BACKUP = terms.setting("src", "FILE")
 # The log of a candidate that reads only increments.
 NO_LOG: LogData = {
     "directory": "",
@@ -164,13 +165,12 @@ def _no_usable_log(
     ]
     message = "; ".join([f"no host has a readable WAL of {cluster}", *other_clusters])
     if other_clusters:
-        return Refusal(
-            codes.WAL_MISMATCH, message, f"Set etcd_cluster_restore_from to a backup of that cluster. {_WITHOUT_REPLAY}"
-        )
+        step = advise("Restore a backup of that cluster ({}).", _OTHER_BACKUP)
+        return Refusal(codes.WAL_MISMATCH, message, in_order(step, _WITHOUT_REPLAY))
     return Refusal(
         codes.WAL_INCOMPLETE,
         message,
-        f"Add a host with its data to the group, or put its increments beside the backup. {_WITHOUT_REPLAY}",
+        in_order("Add a host with its data to the group, or put its increments beside the backup.", _WITHOUT_REPLAY),
     )
 
 
@@ -179,10 +179,15 @@ def again_label(cluster_id: str) -> str:
     return f"after-{cluster_id}"
 
 
+def again_setting(cluster_id: str) -> Text:
+    """Returns that variable with its value, for use in advice."""
+    return terms.setting(_AGAIN, again_label(cluster_id))
+
+
 def _again(logs: t.Sequence[tuple[str, LogData]]) -> Text:
     """Returns the setting that lets a restore use the WALs that were set aside. Its label names the newest WAL."""
     _host, newest = max(logs, key=lambda pair: (not pair[1]["suffix"], pair[1]["suffix"]))
-    return terms.setting(_AGAIN, again_label(newest["cluster_id"] or "unknown"))
+    return again_setting(newest["cluster_id"] or "unknown")
 
 
 def entry_not_committed(index: int, committed: int) -> Refusal:
@@ -196,7 +201,8 @@ def entry_not_committed(index: int, committed: int) -> Refusal:
 def wal_incomplete(start: int, last_index: int, problem: str) -> Refusal:
     """Returns the refusal for a WAL that lacks some of the entries after `start`, up to `last_index`."""
     message = f"the WAL does not have the entries {start + 1} to {last_index}: {problem}"
-    return Refusal(codes.WAL_INCOMPLETE, message, f"Set etcd_cluster_restore_from to a newer backup. {_WITHOUT_REPLAY}")
+    step = advise("Restore a newer backup ({}).", _OTHER_BACKUP)
+    return Refusal(codes.WAL_INCOMPLETE, message, in_order(step, _WITHOUT_REPLAY))
 
 
 def other_history(directory: str, difference: str) -> Refusal:
@@ -206,7 +212,7 @@ def other_history(directory: str, difference: str) -> Refusal:
         f"the WAL in {directory} does not continue the backup, as happens if a cluster is created again with the same "
         f"IDs, or returns to a VM snapshot: {difference}",
         in_order(
-            "Set etcd_cluster_restore_from to a backup that was taken since then.",
+            advise("Restore a backup that was taken since then ({}).", _OTHER_BACKUP),
             advise("To keep the members' data instead, run {}.", terms.RECOVER),
             _WITHOUT_REPLAY,
         ),
@@ -262,7 +268,7 @@ def no_usable_wal(refusals: t.Sequence[tuple[str, Refusal]], choice: Choice, sta
     # A WAL that ends earlier would lose writes, so it was not tried.
     fallbacks = [candidate for candidate in choice.behind if candidate.committed > start]
     if fallbacks:
-        until = f"-e etcd_cluster_restore_until={fallbacks[0].committed}"
-        steps.insert(0, f"The {fallbacks[0].label} ends earlier. To lose the later writes, use {until}.")
+        until = terms.setting("until", str(fallbacks[0].committed))
+        steps.insert(0, advise("The {} ends earlier. To lose the later writes, use {}.", fallbacks[0].label, until))
     _host, first_refusal = refusals[0]
     return Refusal(first_refusal.code, message, in_order(*steps))

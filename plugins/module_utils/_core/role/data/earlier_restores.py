@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from ...backup.later_writes.state import KnownState
-from ...backup.point_in_time import Candidate, again_label
+from ...backup.point_in_time import Candidate, again_label, again_setting
 from ...records.snapshots import EarlierRestores, RestoreRecord, SavedReplay
 from ...refusals import refusal as codes
 from ...refusals import terms
@@ -134,7 +134,7 @@ def lost_result_refusal(cluster_id: str) -> Refusal:
     return Refusal(
         codes.SNAPSHOT_MISSING,
         f"the restore of the cluster {cluster_id} was interrupted, and no host has an intact copy of its snapshot",
-        f"To replay the WAL again, use -e etcd_cluster_restore_again={again_label(cluster_id)}.",
+        advise("To replay the WAL again, use {}.", again_setting(cluster_id)),
     )
 
 

@@ -75,7 +75,11 @@ def test_the_refusals_of_a_replay_have_their_codes():
 def test_members_with_another_history_can_be_recovered_instead():
     other = point_in_time.other_history("/wal", "another term")
     refusal = point_in_time.no_usable_wal([("h1", other), ("h2", other)], point_in_time.Choice(20, [], []), 8)
-    assert [command.action for command in commands_of(refusal.next_step, PLAYBOOK)] == ["recover"]
+    assert [(command.action, dict(command.variables)) for command in commands_of(refusal.next_step, PLAYBOOK)] == [
+        ("rerun", {"restore_from": "FILE"}),
+        ("recover", {}),
+        ("rerun", {"restore_until": ""}),
+    ]
 
 
 def test_status_says_whether_a_wal_reaches_back_to_the_newest_backup():
