@@ -44,7 +44,8 @@ def _possible_ages(site, files, request, writes):
         unproven = max(age, _UNPROVEN_AGE)
         if named.place == ELSEWHERE or ".stale" in name:
             return unproven, unproven
-        return age, age
+        # A time in the future proves no age.
+        return (age, age) if age >= 0 else (0, _UNPROVEN_AGE)
     ledger = site.ledger
     true_age = now - ledger.current_until.get(writes, ledger.writes[max(writes)].time)
     return min(true_age, _UNPROVEN_AGE), max(now - _proven_time(ledger, files, request, writes), _UNPROVEN_AGE)

@@ -38,8 +38,9 @@ def min_lease_ttl(times: DataTimes, now: float, size: int) -> int:
     """Returns the lowest TTL that outlasts the age of the data, and the restore of its `size` bytes."""
     ages = []
     if times["current_at"] is not None:
-        # A time in the future shows that a clock is wrong by at least that much.
-        ages.append(abs(now - times["current_at"]))
+        recorded_age = now - times["current_at"]
+        # A time in the future shows that a clock is wrong. If it is far off, it proves nothing.
+        ages.append(recorded_age if recorded_age >= 0 else min(-recorded_age, _MIN_ESTIMATED_AGE_SECONDS))
     if times["written_at"] is not None:
         ages.append(max(now - times["written_at"], _MIN_ESTIMATED_AGE_SECONDS))
     age = min(ages, default=_MIN_ESTIMATED_AGE_SECONDS)

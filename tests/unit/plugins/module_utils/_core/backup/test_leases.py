@@ -30,6 +30,8 @@ def test_only_a_confirmed_record_proves_the_time_of_a_snapshot(taken_at, is_stal
         pytest.param(9000, None, 0, 120, id="just taken"),
         pytest.param(1800, None, 0, 7320, id="two hours old"),
         pytest.param(12600, None, 0, 3720, id="an hour in the future"),
+        pytest.param(9060, None, 0, 180, id="a minute in the future"),
+        pytest.param(95400, None, 0, 3720, id="a day in the future"),
         pytest.param(9000, None, 1 << 30, 223, id="large"),
         pytest.param(None, 8900, 0, 3720, id="new file"),
         pytest.param(None, 1800, 0, 7320, id="old file"),
