@@ -23,6 +23,7 @@ REQUIREMENTS = {
 FEATURES = {
     features.AUTHENTICATION: "authentication",
     features.TLS: "TLS",
+    features.NAMED_GATEWAY: "authentication, and a [common name](#identity-of-the-gateway) in the server certificate",
     features.SPLIT_PORT_CRL: "`client-crl-file` and `listen-client-http-urls`",
 }
 

@@ -14,6 +14,7 @@ from ..refusals.start import gap_findings
 from ..state import features, versions
 from ..state.advisories import ADVISORIES
 from ..state.finding import Finding
+from .gateway_identity import gateway_findings
 from .observation import MemberHost, Observation
 
 _OLDEST_MAINTAINED = min(versions.RECOMMENDED_VERSIONS)
@@ -26,13 +27,15 @@ Running = t.Mapping[str, versions.Version]
 
 
 def known_faults(observation: Observation) -> t.Iterator[Finding]:
-    """Yields a finding for each running member that would not start again, and one for the faults of the versions."""
+    """Yields a finding for each running member that would not start again, and those for the faults of the versions."""
     for host in observation.hosts:
         yield from gap_findings(host.name, host.data.get("snapshot_gap"))
+    yield from gateway_findings(observation)
     running = _running_versions(observation)
     if not running:
         return
-    unused = _unused_features(observation)
+    # The gateway's vulnerability has its own findings.
+    unused = {*_unused_features(observation), features.NAMED_GATEWAY}
     faults = {release: _faults_of(version, unused) for release, version in running.items()}
     affected = [release for release in running if faults[release]]
     if affected:

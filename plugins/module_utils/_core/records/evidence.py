@@ -50,6 +50,7 @@ class Port(t.TypedDict):
 class CertificateFile(t.TypedDict):
     path: str
     ca: bool
+    common_name: str
     # Both are None if the file has no certificate.
     not_before: str | None
     not_after: str | None
@@ -102,6 +103,10 @@ class EvidenceData(t.TypedDict):
     # Whether the database has authentication enabled, and the features that the settings enable. None if unknown.
     authentication: bool | None
     features: list[str] | None
+    # The names of the users in the database. None if unknown.
+    users: list[str] | None
+    # The path of the certificate from which etcd can take the user of a gateway request, or empty.
+    gateway_certificate: str
     # What the process advertises, or else its settings file. Empty if unknown.
     peer_urls: list[str]
     client_urls: list[str]

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .features import AUTHENTICATION, SPLIT_PORT_CRL, TLS
+from .features import AUTHENTICATION, NAMED_GATEWAY, SPLIT_PORT_CRL, TLS
 from .versions import Minor, Version, VersionRule
 
 
@@ -29,9 +29,20 @@ class Advisory(t.NamedTuple):
         return self.rule.affects(version) and version[2] >= self.introduced.get(version[:2], 0)
 
 
+# etcd PR 23150 to 23152, which followed the releases 3.5.37, 3.6.18 and 3.7.5.
+GATEWAY_LENDS_NAME = Advisory(
+    "",
+    NAMED_GATEWAY,
+    VersionRule(
+        "a client of the HTTP gateway can act as the common name of the member's certificate, without a login",
+        {(3, 4): None, (3, 5): 38, (3, 6): 19, (3, 7): 6},
+    ),
+)
+
 # The fixed versions are from CHANGELOG/CHANGELOG-3.x.md in etcd's repository, unless a comment names the source. Where
 # 3.4 has no fix, its last release has the faulty code.
 ADVISORIES = (
+    GATEWAY_LENDS_NAME,
     # etcd PR 22386; 3.5.36 server/etcdserver/apply.go Alarm keeps the applier that checks permissions.
     Advisory(
         "",

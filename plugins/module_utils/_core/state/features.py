@@ -7,10 +7,14 @@ from __future__ import annotations
 
 import typing as t
 
+from ..config.environment import is_on
+
 AUTHENTICATION = "authentication"
 TLS = "tls"
 # A certificate revocation list, with separate ports for gRPC and HTTP.
 SPLIT_PORT_CRL = "split_port_crl"
+# Authentication, and a common name in the certificate of the HTTP gateway.
+NAMED_GATEWAY = "named_gateway"
 
 
 def has_tls(urls: object) -> bool:
@@ -31,3 +35,14 @@ def configured_features(settings: t.Mapping[str, object]) -> list[str] | None:
     if settings.get("client-crl-file") and settings.get("listen-client-http-urls"):
         features.append(SPLIT_PORT_CRL)
     return features
+
+
+def gateway_certificate(settings: t.Mapping[str, str]) -> str:
+    """Returns the path of the certificate with which a member's HTTP gateway connects to the member itself.
+
+    It is empty if there is no gateway, or if etcd takes no user from that certificate.
+    """
+    has_gateway = is_on(settings.get("enable-grpc-gateway", "true"))
+    if has_gateway and is_on(settings.get("client-cert-auth", "")) and has_tls(settings.get("listen-client-urls")):
+        return settings.get("client-cert-file") or settings.get("cert-file", "")
+    return ""

@@ -11,7 +11,7 @@ import typing as t
 
 from ..._core.diagnosis import exits
 from ..._core.records.evidence import EvidenceData, KnownMember, Port
-from ..._core.state.features import configured_features
+from ..._core.state.features import configured_features, gateway_certificate
 from ..._core.state.model import Member, hex_id
 from ..._core.state.peer_urls import addresses
 from ..._formats.bbolt.database_content import DatabaseContent
@@ -128,6 +128,8 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         "members": list(map(_member_data, members)),
         "authentication": database.auth_enabled if database else None,
         "features": configured_features(subject.settings),
+        "users": list(database.users) if database and database.users is not None else None,
+        "gateway_certificate": gateway_certificate(subject.settings),
         "peer_urls": peer_urls,
         "client_urls": client_urls,
         "missing_addresses": ports.missing_addresses([*listen_urls, *replaced_urls]),

@@ -44,7 +44,15 @@ def _describe_certificate(path: str, key: str) -> CertificateFile:
         chain = read_certificates(read_bytes(path))
     except (OSError, LimitExceeded, InvalidCertificate) as error:
         problem = str(getattr(error, "strerror", error))
-        return {"path": path, "ca": False, "not_before": None, "not_after": None, "expires_at": 0, "problem": problem}
+        return {
+            "path": path,
+            "ca": False,
+            "common_name": "",
+            "not_before": None,
+            "not_after": None,
+            "expires_at": 0,
+            "problem": problem,
+        }
     is_ca = chain[0].is_ca and not key
     certificate = chain[0]
     if is_ca:
@@ -53,6 +61,7 @@ def _describe_certificate(path: str, key: str) -> CertificateFile:
     return {
         "path": path,
         "ca": is_ca,
+        "common_name": certificate.common_name,
         "not_before": time_text(certificate.not_before),
         "not_after": time_text(certificate.not_after),
         "expires_at": certificate.not_after,

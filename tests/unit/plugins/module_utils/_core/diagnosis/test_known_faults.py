@@ -10,7 +10,7 @@ import re
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.advisories import ADVISORIES
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.advisories import ADVISORIES, GATEWAY_LENDS_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.features import (
     AUTHENTICATION,
     SPLIT_PORT_CRL,
@@ -77,9 +77,10 @@ def test_every_advisory_and_critical_bug_is_listed_once():
     bugs.remove(versions.ALARMS_OUTRUN_DATABASE.summary)
     assert versions.ALARMS_OUTRUN_DATABASE.summary in warning(running("3.5.4"))["evidence"]
     bugs.add(versions.RECEIVED_SNAPSHOT_NOT_SYNCED.summary)
-    assert listed(finding) == list(ADVISORIES)
+    advisories = [advisory for advisory in ADVISORIES if advisory is not GATEWAY_LENDS_NAME]
+    assert listed(finding) == advisories
     assert bugs <= set(finding["evidence"])
-    assert len(finding["evidence"]) == len(ADVISORIES) + len(bugs)
+    assert len(finding["evidence"]) == len(advisories) + len(bugs)
 
 
 @pytest.mark.parametrize(

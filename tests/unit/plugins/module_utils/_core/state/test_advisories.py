@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.advisories
 
 # The name, affected versions and unaffected versions, in the order of ADVISORIES.
 RANGES = [
+    ("", "3.4.45 3.5.37 3.6.18 3.7.5", "3.5.38 3.6.19 3.7.6"),
     ("", "3.4.45 3.5.0 3.5.35", "3.5.36 3.6.0 3.7.0"),
     ("", "3.4.45 3.5.36 3.6.17 3.7.4", "3.5.37 3.6.18 3.7.5"),
     ("GHSA-xg4h-6gfc-h4m8", "3.4.45 3.5.32 3.6.13 3.7.0", "3.5.33 3.6.14 3.7.1"),
