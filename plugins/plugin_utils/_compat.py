@@ -16,6 +16,7 @@ from ansible import context as cli_context
 from ansible.errors import AnsibleActionFail
 from ansible.executor.play_iterator import PlayIterator
 from ansible.executor.task_executor import TaskExecutor
+from ansible.parsing import vault
 from ansible.playbook.block import Block
 from ansible.plugins import loader as plugin_loader
 from ansible.utils.display import Display
@@ -49,6 +50,15 @@ def file_content(loader: t.Any, path: str) -> bytes:
     require_small(path)
     # The loader's public methods return text, or write the decrypted file to disk.
     return bytes(loader._get_file_contents(path)[0])
+
+
+def vault_secrets(loader: t.Any) -> list[tuple[str, t.Any]]:
+    """Returns the run's Vault secrets, each after its vault ID."""
+    if _SINCE_2_19:
+        context = vault.VaultSecretsContext.current(optional=True)
+        return list(context.secrets) if context else []
+    # An encrypted value carries the secrets of its loader, and is not decrypted before it is used.
+    return list(loader.load("!vault unused").vault.secrets)
 
 
 def parsed_command_line() -> t.Mapping[str, t.Any]:

@@ -26,6 +26,7 @@ from ansible.errors import AnsibleError
 from ..module_utils._core.backup.snapshots import SECONDS_PER_DAY
 from ..module_utils._core.state.text import decode_keys
 from ..module_utils._operations.backup.encrypted import Identity
+from ..module_utils._operations.host import git_ignore
 from ..module_utils._operations.host.atomic import flush
 from ..module_utils._operations.lease.controller import Processes
 from ._compat import file_content
@@ -45,7 +46,8 @@ def _own() -> Path:
 def new_directory() -> str:
     """Creates a private directory that lasts until `remove` is called, and returns its path. Raises OSError."""
     remove_leftovers()
-    _own().mkdir(0o700, exist_ok=True)
+    # Ansible's setting local_tmp may name a directory in the project's checkout.
+    git_ignore.ignore_all(str(_own()))
     return tempfile.mkdtemp(dir=_own())
 
 

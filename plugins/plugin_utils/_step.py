@@ -21,7 +21,7 @@ from ..module_utils._core.role.run.state import Run
 from ..module_utils._functions import commands, host_cleanup, probes
 from ..module_utils._functions.failures import failure_result
 from ..module_utils._operations.backup.encrypted import Identity
-from . import _plaintext
+from . import _plaintext, _vault
 from ._action import Action, show
 from ._call import Call
 from ._compat import Data, as_data
@@ -269,6 +269,10 @@ class Step:
         """Returns the text of a file on the controller that is in Ansible Vault. It is decrypted in memory only."""
         plugin = lookup_loader.get("ansible.builtin.file", loader=self._action._loader, templar=self._action._templar)
         return str(plugin.run([path], variables=self._search_variables(), rstrip=False)[0])
+
+    def encrypt_like(self, text: str, path: str) -> str | None:
+        """Returns the text in Ansible Vault, like the controller's file at `path`. None without that file's secret."""
+        return _vault.encrypt_like(text, path, self._action._loader)
 
     def ca_bundle(self, path: str) -> str:
         """Returns the normalized text of a CA bundle on the controller."""

@@ -237,6 +237,9 @@ class Recorder:
             raise answer
         return answer
 
+    def _encrypt_like(self, path):
+        return f"encrypted like {path}" if self.answers.get("vault_secret", True) else None
+
     def _sleep(self, seconds):
         self.now += seconds
 
@@ -260,6 +263,7 @@ class Recorder:
                 (_inventory_variables, "save_variables", self._save_variables),
                 (_step, "call_in_process", lambda requests, _context: self._start(CONTROLLER, requests)),
                 (_step.Step, "vaulted_text", lambda _step, path: self._lookup(path)),
+                (_step.Step, "encrypt_like", lambda _step, _text, path: self._encrypt_like(path)),
                 (_step.Step, "ca_bundle", lambda _step, path: self._lookup(path)),
                 (_step.Step, "show", lambda _step, text: self.shown.append(text) or {"text": text}),
             ):

@@ -9,9 +9,12 @@ import os
 import stat
 import typing as t
 from os.path import expanduser
+from pathlib import Path
 from types import MappingProxyType
 
-from .._core.refusals.file_errors import file_step
+from .._core.refusals.file_errors import ExposedSecret, file_step
+from .._core.state.key_protection import PLAIN, protection_of
+from .._core.state.text import decode_keys
 from .._formats.bounded import read_bytes
 from .._operations.host import git_ignore
 from .._operations.host.atomic import flush, rename, replacing
@@ -28,6 +31,10 @@ class _Access(t.NamedTuple):
 
 
 _PUBLIC = _Access(0o644)
+_OR_ENCRYPT = (
+    "To encrypt the new key instead, set etcd_cluster_ca_passphrase, or give the Vault password of the old key, which "
+    "must then be on the controller."
+)
 
 
 def write_cas(
@@ -37,6 +44,7 @@ def write_cas(
     directory: str = "",
     directory_mode: str = "0700",
     gitignore: str = "",
+    replaces: t.Sequence[str] = (),
     restrict: t.Sequence[str] = (),
     encrypt: t.Sequence[str] = (),
     create: t.Sequence[str] = (),
@@ -54,6 +62,9 @@ def write_cas(
     directory `gitignore`. Only the owner keeps access to the paths in `restrict`. `encrypt` and `create` name CAs by
     their paths without an extension. `keys` and `certificates` are texts by path. `copies` and `renames` are new paths
     by old path; nothing is renamed to a path that exists.
+
+    No plain key is written where git would stage it, or over one in Ansible Vault. That is tested in advance for the
+    paths in `replaces`, which a later call will give plain keys.
     """
     key_access = _Access(int(mode, 8), group)
     directory = expanduser(directory)
@@ -65,12 +76,15 @@ def write_cas(
         # An existing file is never replaced, so the CA that an interrupted run has completed must be usable.
         for ca in sorted(set(cas) - set(missing_cas)):
             Signer(f"{ca}.crt", f"{ca}.key", None, passphrase)
+        plain_keys = _plain_key_paths([] if passphrase else missing_cas, keys, copies, due_renames)
+        git_ignore.require_replaceable(*map(expanduser, replaces), *plain_keys)
         if not check_mode:
             if directory:
                 _make_directory(directory, _Access(int(directory_mode, 8), group))
                 flush(directory)
             if gitignore:
                 git_ignore.ignore_directory(expanduser(gitignore), git_ignore.CAS)
+            git_ignore.protect(*plain_keys)
             _protect(restrict, encrypt, passphrase, key_access)
             _create_cas(missing_cas, organization, days, passphrase, key_access)
             _store_provided_files(keys, certificates, copies, key_access)
@@ -78,6 +92,8 @@ def write_cas(
                 rename(source, path)
     except UnusableKey as problem:
         raise Failed(str(problem)) from problem
+    except ExposedSecret as error:
+        raise Failed(f"Cannot write {error.filename}: {error.strerror}. {file_step(error)} {_OR_ENCRYPT}") from error
     except OSError as error:
         raise Failed(f"Cannot write the CAs in etcd_cluster_ca_dir: {error}. {file_step(error)}") from error
     except ValueError as error:
@@ -91,6 +107,20 @@ def write_cas(
 def _path_pairs(paths: t.Mapping[str, str]) -> list[tuple[str, str]]:
     """Returns (source, target) pairs with `~` expanded."""
     return [(expanduser(source), expanduser(path)) for source, path in paths.items()]
+
+
+def _plain_key_paths(
+    new_cas: t.Sequence[str], keys: t.Mapping[str, str], copies: t.Mapping[str, str], renames: list[tuple[str, str]]
+) -> list[str]:
+    """Returns the paths, including temporary ones, to which these changes write an unencrypted key."""
+    moved = [(str(key), f"{path}/{key.name}") for source, path in renames for key in Path(source).glob("*.key")]
+    texts = {expanduser(path): text for path, text in keys.items()}
+    for source, path in (*_path_pairs(copies), *moved):
+        if path.endswith(".key"):
+            texts[path] = texts.get(source) or decode_keys(read_bytes(source))
+    paths = [path for path, text in texts.items() if protection_of(text) == PLAIN]
+    paths += [f"{ca}.key" for ca in new_cas if not os.path.lexists(f"{ca}.key")]
+    return [path + suffix for path in paths for suffix in ("", ".new")]
 
 
 def _make_directory(path: str, access: _Access) -> None:
@@ -127,8 +157,7 @@ def _create_cas(cas: list[str], organization: str, days: int, passphrase: str, k
         if not os.path.lexists(f"{ca}.key"):
             _write_file(f"{ca}.key", new_ca_key(passphrase), key_access)
     for ca in cas:
-        text = ca_certificate(f"{ca}.key", passphrase, organization, f"{organization} {os.path.basename(ca)}", days)
-        _write_file(f"{ca}.crt", text, _PUBLIC)
+        _write_file(f"{ca}.crt", ca_certificate(f"{ca}.key", None, passphrase, organization, days), _PUBLIC)
 
 
 def _store_provided_files(

@@ -11,7 +11,8 @@ import typing as t
 from types import MappingProxyType
 
 from .._core.records.certificates import Ca, CaAccess
-from .._core.tls.ca_directory import creation_problems, is_vault, problems_of, usable_cas, warnings_of
+from .._core.state.key_protection import is_vault
+from .._core.tls.ca_directory import creation_problems, problems_of, usable_cas, warnings_of
 from .._core.tls.ca_state import CA_PATHS, CAS, CaState, given_cas, private_cas
 from .._formats.bounded import read_bytes
 from .._formats.pki.pem import PemError

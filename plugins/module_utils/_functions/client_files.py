@@ -15,6 +15,7 @@ from .._client.errors import PREFLIGHT_FAILED, EtcdError
 from .._core.config.client_config import CA_FILE, CERTIFICATE_FILE, ENVIRONMENT_FILE
 from .._core.config.client_processes import DeliveredConfig, address_of, client_processes
 from .._core.records.clients import ClientState
+from .._core.refusals.file_errors import ExposedSecret, file_step
 from .._operations.clients.certificate import handshake_problem, renewal_of, would_lose_trust
 from .._operations.clients.delivery import Client, Delivery
 from .._operations.clients.history import History
@@ -104,6 +105,9 @@ def _as_preflight_failure() -> t.Iterator[None]:
         yield
     except HostFileProblem as problem:
         raise EtcdError(PREFLIGHT_FAILED, problem.cause, next_step=f"{problem.next_step}.") from problem
+    except ExposedSecret as error:
+        message = f"cannot write {error.filename}: {error.strerror}"
+        raise EtcdError(PREFLIGHT_FAILED, message, next_step=file_step(error)) from error
     except OSError as error:
         message = f"cannot access {error.filename}: {error.strerror}"
         raise EtcdError(PREFLIGHT_FAILED, message, next_step="Check the path, and run the task with become.") from error

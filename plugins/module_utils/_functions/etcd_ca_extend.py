@@ -8,9 +8,10 @@ from __future__ import annotations
 import os
 import time
 
+from .._core.state.key_protection import protection_of
 from .._core.state.text import decode_keys
 from .._core.state.times import utc_text
-from .._core.tls.ca_directory import CaKey, protection_of
+from .._core.tls.ca_directory import CaKey
 from .._core.tls.renewal import SECONDS_PER_DAY
 from .._formats.bounded import read_bytes
 from .._formats.pki.x509 import InvalidCertificate, read_certificate

@@ -9,8 +9,9 @@ import os
 import time
 import typing as t
 
+from .._core.state.key_protection import protection_of
 from .._core.state.text import decode_keys
-from .._core.tls.ca_directory import CaKey, protection_of
+from .._core.tls.ca_directory import CaKey
 from .._formats.bounded import read_bytes
 from .._formats.pki.x509 import InvalidCertificate
 from .._operations.host.host_files import HostFileProblem

@@ -99,7 +99,7 @@ def _parse_file(data: FileData, secrets: t.Mapping[str, str]) -> File:
     path = data["path"]
     access = _parse_access(data, "0644")
     if path in secrets:
-        return File(path, secrets[path].encode("utf-8"), access, "secret")
+        return File(path, secrets[path].encode("utf-8"), access, "secret", is_secret=True)
     if "program" in data:
         return File(path, base64.b64decode(data["program"]), access, "program")
     return File(path, data["content"].encode("utf-8"), access, "")

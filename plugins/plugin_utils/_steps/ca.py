@@ -23,6 +23,7 @@ from ...module_utils._core.state.cluster_name import composed_name
 from ...module_utils._core.tls.ca_state import CAS
 from ...module_utils._functions import ca_info, etcd_ca_extend, member_certificates, probes
 from ...module_utils._functions.ca_files import write_cas
+from ...module_utils._operations.tls.issuing import ca_certificate, new_ca_key
 from .._call import Call
 from .._compat import Data
 from .._scope import CA_HOST, CA_KEY_HOST, reads, writes
@@ -114,26 +115,52 @@ def protect(step: Step) -> Result:
     """Restricts the access to exposed CA keys, and encrypts unencrypted keys. Returns the new state of the CAs."""
     run = step.run
     step.when(pending.installation(run).protect_ca, "a CA key is exposed or not encrypted yet", keep=run.ca)
-    unencrypted = [f"{run.options['ca_dir']}/{name}" for name in certificates.keys_to_encrypt(run)]
+    for_vault = _plain_keys_in_vault(step)
+    paths = [f"{run.options['ca_dir']}/{name}" for name in certificates.keys_to_encrypt(run)]
+    unencrypted = [path for path in paths if f"{path}.key" not in for_vault]
     # Group access is removed too: CAs that are shared with a group on purpose would not be open to all users.
-    step.call(Call(write_cas, **_key_access(run), restrict=run.ca["exposed"], encrypt=unencrypted))
+    step.call(Call(write_cas, **_key_access(run), restrict=run.ca["exposed"], encrypt=unencrypted, keys=for_vault))
     return read(step)
+
+
+def _in_vault(step: Step, name: str, key: str) -> str | None:
+    """Returns a new key of the CA `name` in Ansible Vault. None if no key is in Vault, or the run lacks its secret."""
+    model = certificates.vault_model(step.run, name)
+    return step.encrypt_like(key, model) if model and step.is_local else None
+
+
+def _plain_keys_in_vault(step: Step) -> dict[str, str]:
+    """Returns the encrypted text, by path, of each plain key of a rotation that belongs in Ansible Vault."""
+    names = certificates.keys_for_vault(step.run)
+    if not (names and step.is_local):
+        return {}
+    keys = {}
+    for name in names:
+        path = f"{step.run.options['ca_dir']}/{name}.key"
+        # write_cas keeps a key that stays plain from replacing an encrypted one.
+        with contextlib.suppress(AnsibleError):
+            encrypted = _in_vault(step, name, step.vaulted_text(path))
+            if encrypted:
+                keys[path] = encrypted
+    return keys
 
 
 @writes(CA_HOST)
 def create(step: Step) -> Result:
     """Creates the private CAs if they are needed and do not exist. Returns their directory."""
     step.when(pending.installation(step.run).create_ca, "the private CAs do not exist")
-    _create_cas(step, step.run.options["ca_dir"])
-    return {"directory": step.run.options["ca_dir"]}
+    directory = step.run.options["ca_dir"]
+    step.call(_creation_call(step.run, directory, CAS))
+    return {"directory": directory}
 
 
-def _create_cas(step: Step, directory: str) -> None:
-    options = step.run.options
-    paths = [f"{directory}/{name}" for name in CAS]
-    name = composed_name(options["name"])
-    access = _in_directory(step.run, directory)
-    step.call(Call(write_cas, **access, create=paths, organization=name, days=options["ca_days"]))
+def _creation_call(run: Run, directory: str, names: t.Iterable[str]) -> Call[Result]:
+    """Returns the call that creates CAs in a directory, with keys that only the passphrase encrypts."""
+    paths = [f"{directory}/{name}" for name in names]
+    name = composed_name(run.options["name"])
+    return Call(
+        write_cas, **_in_directory(run, directory), create=paths, organization=name, days=run.options["ca_days"]
+    )
 
 
 @writes(CA_HOST)
@@ -209,7 +236,8 @@ def store(step: Step) -> Result:
     if run.imported_keys:
         for key in run.imported_keys["results"]:
             if "content" in key:
-                keys[f"{directory}/{key['name']}.key"] = base64.b64decode(key["content"]).decode()
+                text = base64.b64decode(key["content"]).decode()
+                keys[f"{directory}/{key['name']}.key"] = _in_vault(step, key["name"], text) or text
     texts = {f"{directory}/{ca['name']}.crt": ca["text"] for ca in ca_imports(run)}
     step.call(Call(write_cas, **_in_directory(run, directory), keys=keys, certificates=texts))
     return read(step)
@@ -223,16 +251,41 @@ def _rename_in_ca_dir(step: Step, old: str, new: str) -> None:
 @writes(CA_HOST)
 def prepare_new(step: Step) -> Result:
     """Begins a CA rotation: creates new CAs in `new-prepared`, and deletes the stages of any earlier rotation."""
-    directory = step.run.options["ca_dir"]
-    without_keys = signing.keyless_state(step.run)
+    run = step.run
+    directory = run.options["ca_dir"]
+    prepared = f"{directory}/new-prepared"
+    vaulted_keys, vaulted_cas = _new_cas_in_vault(step, prepared)
+    others = [name for name in CAS if f"{prepared}/{name}.key" not in vaulted_keys]
+    if others and not run.ca_passphrase:
+        # Fail now instead of in the last stage.
+        step.call(Call(write_cas, **_key_access(run), replaces=[f"{directory}/{name}.key" for name in others]))
+    without_keys = signing.keyless_state(run)
     if without_keys:
         # Store the CAs of the hosts first: they include the new CAs of an earlier rotation that the hosts depend on.
         texts = {f"{directory}/{name}.crt": text for name, text in without_keys.common_cas.items()}
-        step.call(Call(write_cas, **_in_directory(step.run, directory), certificates=texts))
+        step.call(Call(write_cas, **_in_directory(run, directory), certificates=texts))
     step.remove(*(f"{directory}/new-{stage}" for stage in ("prepared", "trusted", "signing")))
-    _create_cas(step, f"{directory}/new-prepared")
+    step.call(_creation_call(run, prepared, others).with_args(keys=vaulted_keys, certificates=vaulted_cas))
     # Tells this result from that of an earlier rotation in the same play.
-    return {"replaces": step.run.ca["signing"]}
+    return {"replaces": run.ca["signing"]}
+
+
+def _new_cas_in_vault(step: Step, directory: str) -> tuple[dict[str, str], dict[str, str]]:
+    """Creates in memory the new CAs whose keys belong in Ansible Vault. Returns the keys and certificates by path."""
+    options = step.run.options
+    keys = {}
+    texts = {}
+    for name in CAS:
+        if not certificates.vault_model(step.run, name):
+            continue
+        key = new_ca_key(passphrase="")
+        encrypted = _in_vault(step, name, key)
+        if encrypted:
+            path = f"{directory}/{name}"
+            keys[f"{path}.key"] = encrypted
+            organization = composed_name(options["name"])
+            texts[f"{path}.crt"] = ca_certificate(f"{path}.key", key, "", organization, options["ca_days"])
+    return keys, texts
 
 
 @writes(CA_HOST)

@@ -63,6 +63,7 @@ def _stored_snapshot(step: Step, directory: str) -> t.Iterator[tuple[str, str]]:
     """Stores a new snapshot in the directory, encrypted for any recipients. Yields its path and a plain file."""
     recipients = step.run.options["backup_recipients"]
     git_ignore.ignore_directory(step.run.options["backup_dir"], git_ignore.BACKUPS)
+    git_ignore.ignore_directory(directory, git_ignore.BACKUPS)
     if not recipients:
         with staging_file(directory, 0) as path:
             stored = store_snapshot(take_snapshot(step, path), directory)

@@ -67,13 +67,13 @@ def _ignore_existing_directories(run: Run) -> None:
     for client in run.options.get("clients", ()):
         git_ignore.ignore_existing(Path(client["dest"]), git_ignore.CLIENT)
     places = {git_ignore.BACKUPS: run.options.get("backup_dir"), git_ignore.CAS: run.options.get("ca_dir")}
-    for patterns, place in places.items():
+    for kind, place in places.items():
         if place:
             path = Path(place)
             # A default location also has the directories of other clusters, which may no longer exist.
             directories = path.parent.glob("*") if path.parent.name in ("etcd-backups", "etcd-ca") else [path]
             for directory in directories:
-                git_ignore.ignore_existing(directory, patterns)
+                git_ignore.ignore_existing(directory, kind)
 
 
 def review_without_plan(step: Step) -> Result:

@@ -34,8 +34,18 @@ _STEPS = {
 }
 
 
+class ExposedSecret(OSError):
+    """A plain secret was not written, because it would be exposed at this path. `remedy` has no final period."""
+
+    def __init__(self, path: str, reason: str, remedy: str) -> None:
+        super().__init__(errno.EPERM, reason, path)
+        self.remedy = remedy
+
+
 def file_remedy(error: OSError) -> str:
     """Returns what removes the cause of a file error, without a final period."""
+    if isinstance(error, ExposedSecret):
+        return error.remedy
     return _STEPS.get(error.errno or errno.EIO, CHECK_DISK)
 
 

@@ -8,16 +8,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
+from ..state.key_protection import PLAIN, VAULT
 from .ca_state import CAS, CaState
-
-# Protection types of a private key file.
-PLAIN = "plain"
-PASSPHRASE = "passphrase"
-VAULT = "vault"
-UNREADABLE = "unreadable"
-
-_VAULT_HEADER = "$ANSIBLE_VAULT;"
-_ENCRYPTED_HEADERS = ("-----BEGIN ENCRYPTED PRIVATE KEY-----", "Proc-Type: 4,ENCRYPTED")
 
 
 @dataclass(frozen=True)
@@ -34,7 +26,7 @@ class CaDirectory:
     """The state of the directory that holds the role's private CAs.
 
     collection: the installed collection that contains the directory, if any.
-    checkout: the git checkout that would track the directory, if any.
+    checkout: the git checkout that would stage an unencrypted key, if any.
     is_writable: whether CAs can be created in it.
     exposed: the directories and keys that every user can access.
     foreign: such directories and keys that another user owns.
@@ -54,22 +46,6 @@ class CaDirectory:
     def paths_of(self, protection: str) -> list[str]:
         """Returns the paths of the CA keys with the given protection: PLAIN, PASSPHRASE, VAULT or UNREADABLE."""
         return [key.path for key in self.keys.values() if key.protection == protection]
-
-
-def protection_of(key: str | None) -> str:
-    """Returns how a private key is encrypted, from its file's text. `key` is None if the file is unreadable."""
-    if key is None:
-        return UNREADABLE
-    if is_vault(key):
-        return VAULT
-    if any(header in key for header in _ENCRYPTED_HEADERS):
-        return PASSPHRASE
-    return PLAIN
-
-
-def is_vault(text: str) -> bool:
-    """Returns whether the contents of a file are encrypted with ansible-vault."""
-    return text.startswith(_VAULT_HEADER)
 
 
 def warnings_of(directory: CaDirectory, ca: CaState) -> t.Iterator[str]:

@@ -16,7 +16,7 @@ from ..._core.config.client_config import manifest_problem, with_flags
 from ..host import git_ignore
 from ..host.atomic import remove
 from ..host.file_facts import read_text_if_exists
-from ..host.host_files import Access, Difference, Directory, File, ensure_files
+from ..host.host_files import Access, Difference, Directory, File, ensure_files, protect_secrets
 from ..host.programs import Runner
 from ..host.system_facts import find_user
 from ..host.user_command import run_user_command
@@ -105,9 +105,12 @@ class Delivery:
         if self.needs_reload:
             marker_text = _OPTIONAL if is_reload_optional else _REQUIRED
             marker_files.append(File(self._reload_marker, marker_text.encode(), _own_access(0o644)))
-        ensure_files(self._directories, marker_files)
+        ensure_files(self._directories, [])
         if self._files:
             git_ignore.ignore_files(self._client.directory, git_ignore.CLIENT)
+        # A refusal must not leave a reload pending.
+        protect_secrets(self._files)
+        ensure_files([], marker_files)
         ensure_files([], self._files)
         problem = None
         if self.needs_reload:
@@ -187,7 +190,7 @@ def _desired_files(client: Client) -> list[File]:
         mode = 0o600 if is_secret else 0o644
         # An existing private file may hold a password that the new content no longer has.
         diff_title = "secret" if is_secret or _is_private(path) else ""
-        files.append(File(path, text.encode("utf-8"), Access(client.owner, group, mode), diff_title))
+        files.append(File(path, text.encode("utf-8"), Access(client.owner, group, mode), diff_title, is_secret))
     return files
 
 

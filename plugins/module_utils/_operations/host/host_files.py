@@ -15,6 +15,7 @@ from dataclasses import dataclass
 
 from ..._core.refusals.file_errors import file_remedy
 from ..._formats.bounded import read_bytes
+from . import git_ignore
 from .atomic import flush, remove_tree
 from .selinux import restore_contexts
 
@@ -63,6 +64,8 @@ class File:
     content: bytes
     access: Access
     title: str = ""
+    # Whether git must not stage it.
+    is_secret: bool = False
 
 
 class Rename(t.NamedTuple):
@@ -99,6 +102,7 @@ def ensure_files(
         if not check:
             _require_owners([*directories, *files])
             _ensure_directories(directories, files)
+            protect_secrets(files)
             _replace_files(files, pending_renames)
             # This includes unchanged paths, which a killed run may have written without flushing.
             paths = [directory.path for directory in directories] + [file.path for file in files]
@@ -111,6 +115,12 @@ def ensure_files(
         raise HostFileProblem(
             f"{error.filename or 'a file'}: {error.strerror or error}", f"{file_remedy(error)}. Then run this again"
         ) from error
+
+
+def protect_secrets(files: t.Sequence[File]) -> None:
+    """Keeps git from staging the secret files that are about to change. Raises OSError and HostFileProblem."""
+    paths = [file.path for file in files if file.is_secret and _current_content(file.path) != file.content]
+    git_ignore.protect(*paths, *(path + _TEMPORARY_SUFFIX for path in paths))
 
 
 def _is_pending(rename: Rename) -> bool:

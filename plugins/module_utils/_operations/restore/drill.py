@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import functools
 import os
-import re
 import shutil
 import time
 import typing as t
@@ -143,8 +142,7 @@ def require_output(path: str) -> None:
 def save_output(snapshot: Snapshot, path: str, origin: ReplayOrigin) -> None:
     """Replaces the file at `path` with a temporary snapshot, and writes its record. Raises Refused."""
     with staged_replacement(path) as candidate:
-        directory, name = os.path.split(path)
-        literal = re.sub(r"([][*?\\ ])", r"\\\1", name)
-        git_ignore.ignore_files(directory, (f"/{literal}", f"/{literal}{SUFFIX}", *git_ignore.STAGING))
+        git_ignore.protect(path, path + SUFFIX)
+        git_ignore.ignore_files(os.path.dirname(path), git_ignore.STAGING)
         copy_privately(snapshot.path, candidate, may_link=True)
         write_record(snapshot._replace(path=path), replay=origin)

@@ -19,6 +19,7 @@ import time
 import typing as t
 
 from ..discovery.schedule import is_role_file
+from ..host import git_ignore
 from ..host.atomic import flush, remove, rename
 from ..host.host_files import Access, Directory, File, HostFileProblem, Rename, ensure_files
 from ..host.selinux import restore_contexts
@@ -93,6 +94,8 @@ class Change:
         for directory in existing:
             self.directories[directory.path] = (directory.access.owner, directory.access.group, directory.access.mode)
         ensure_files([directory for directory in directories if directory not in existing], ())
+        secrets = [file.path for file in files if file.is_secret]
+        git_ignore.protect(*secrets, *map(previous_path, secrets))
         new_paths = [binary.path for binary in binaries] + [file.path for file in files]
         self.paths = list(dict.fromkeys([*self.paths, *new_paths]))
         self.save_phase(self.phase)

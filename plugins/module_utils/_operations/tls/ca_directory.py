@@ -5,27 +5,20 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import stat
-import subprocess
 import typing as t
 from pathlib import Path
 
+from ..._core.state.key_protection import PLAIN, protection_of
 from ..._core.state.text import decode_keys
-from ..._core.tls.ca_directory import PLAIN, CaDirectory, CaKey, protection_of
+from ..._core.tls.ca_directory import CaDirectory, CaKey
 from ..._core.tls.ca_state import CA_PATHS
 from ..._formats.bounded import read_bytes
-from ..host.file_facts import read_text_if_exists
-from ..host.git_ignore import checkout_of
-from ..host.programs import execute
+from ..host.git_ignore import checkout_of, would_stage
 from .ca_key import missing_package, signing_problem
 
 _OTHERS = stat.S_IRWXO
-_GIT_TIMEOUT = 10
-# The exit codes of git check-ignore.
-_GIT_IGNORED = 0
-_GIT_NOT_IGNORED = 1
 
 
 def observe_ca_directory(
@@ -50,7 +43,7 @@ def observe_ca_directory(
     return CaDirectory(
         path,
         collection=_installed_collection(path),
-        checkout=_git_checkout(path) if keys else "",
+        checkout=_git_checkout(keys.values()),
         is_writable=_is_writable(path),
         exposed=tuple(entry for entry in exposed if entry not in owned_by_others),
         foreign=owned_by_others,
@@ -120,18 +113,7 @@ def _is_writable(path: str) -> bool:
     return os.path.isdir(existing) and os.access(existing, os.W_OK | os.X_OK)
 
 
-def _git_checkout(path: str) -> str:
-    """Returns the git checkout that contains the CA directory; empty if there is none or git ignores the keys."""
-    checkout = checkout_of(path)
-    return checkout if checkout and not _is_ignored(os.path.realpath(path)) else ""
-
-
-def _is_ignored(path: str) -> bool:
-    """Returns whether git ignores ca.key in the directory. If git fails, the directory's own .gitignore decides."""
-    command = ["git", "-C", path, "check-ignore", "--quiet", "ca.key"]
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
-    with contextlib.suppress(OSError, subprocess.TimeoutExpired):
-        code = execute(command, _GIT_TIMEOUT, subprocess.DEVNULL, environment).returncode
-        if code in (_GIT_IGNORED, _GIT_NOT_IGNORED):
-            return code == _GIT_IGNORED
-    return "*" in (read_text_if_exists(os.path.join(path, ".gitignore")) or "").splitlines()
+def _git_checkout(keys: t.Iterable[CaKey]) -> str:
+    """Returns the git checkout that would stage one of the unencrypted keys; empty if there is none."""
+    plain_files = [os.path.realpath(key.path) for key in keys if key.protection == PLAIN]
+    return next((checkout_of(os.path.dirname(file)) for file in plain_files if would_stage(file)), "")

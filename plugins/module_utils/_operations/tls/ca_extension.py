@@ -9,7 +9,8 @@ import datetime
 import importlib
 import typing as t
 
-from ..._core.tls.ca_directory import PASSPHRASE, CaKey, protection_of
+from ..._core.state.key_protection import PASSPHRASE, protection_of
+from ..._core.tls.ca_directory import CaKey
 from ..._formats.pki.pem import CERTIFICATE, Block, certificates, encode
 from ..._formats.pki.x509 import read_certificate
 from .ca_key import PACKAGE, missing_package, signing_problem

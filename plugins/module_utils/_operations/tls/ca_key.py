@@ -13,7 +13,8 @@ import socket
 import sys
 import typing as t
 
-from ..._core.tls.ca_directory import PASSPHRASE, UNREADABLE, VAULT, CaKey, protection_of
+from ..._core.state.key_protection import PASSPHRASE, UNREADABLE, VAULT, protection_of
+from ..._core.tls.ca_directory import CaKey
 
 PACKAGE = "cryptography"
 

@@ -9,9 +9,11 @@ import datetime
 import importlib
 import ipaddress
 import typing as t
+from pathlib import Path
 
+from ..._core.state.key_protection import PASSPHRASE, protection_of
 from ..._core.state.text import decode_keys
-from ..._core.tls.ca_directory import PASSPHRASE, CaKey, protection_of
+from ..._core.tls.ca_directory import CaKey
 from ..._core.tls.key_types import ECDSA, RSA
 from ..._formats.bounded import read_bytes
 from .ca_key import PACKAGE, UnusableKey, missing_package, signing_problem
@@ -82,10 +84,13 @@ def encrypted_key(path: str, passphrase: str) -> str:
     return _key_to_pem(_load_key(path, None, passphrase), passphrase)
 
 
-def ca_certificate(key_path: str, passphrase: str, organization: str, common_name: str, days: int) -> str:
-    """Returns a self-signed CA certificate for an existing key, in PEM format."""
-    key = _load_key(key_path, None, passphrase)
-    subject = _subject(Request(organization, "", common_name, (), ()))
+def ca_certificate(key_path: str, key_text: str | None, passphrase: str, organization: str, days: int) -> str:
+    """Returns a self-signed CA certificate that is named after its key file, in PEM format.
+
+    `key_text`, if given, is used instead of the key file's content.
+    """
+    key = _load_key(key_path, key_text, passphrase)
+    subject = _subject(Request(organization, "", f"{organization} {Path(key_path).stem}", (), ()))
     extensions = (
         _cryptography("x509").BasicConstraints(ca=True, path_length=None),
         _key_usage("key_cert_sign", "crl_sign"),

@@ -11,6 +11,8 @@ from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
 
+from tests.support.checkouts import make_checkout, staged_files
+
 
 def test_leftovers(tmp_path, monkeypatch):
     (tmp_path / "own").mkdir()
@@ -24,3 +26,9 @@ def test_leftovers(tmp_path, monkeypatch):
     assert (sorted(path.parent.name for path in tmp_path.glob("*/*")), live.exists()) == (["own", "remote"], True)
     _plaintext.remove()
     assert not live.exists()
+
+
+def test_git_stages_nothing_if_ansibles_temporary_directory_is_in_a_checkout(tmp_path, monkeypatch):
+    monkeypatch.setattr(_plaintext.constants, "DEFAULT_LOCAL_TMP", str(make_checkout(tmp_path)))
+    Path(_plaintext.new_directory(), "snapshot.db").touch()
+    assert staged_files(tmp_path) == []

@@ -12,7 +12,7 @@ from ...state.versions import is_same_release
 from ...tls.trust import TRUST_MARK
 from ..data.rebuild import rebuilds_foreign
 from ..install.addresses import needs_address
-from ..tls.certificates import keys_need_restart, keys_to_encrypt, planned_certificates
+from ..tls.certificates import keys_for_vault, keys_need_restart, keys_to_encrypt, planned_certificates
 from .group import needs_raft_files
 from .state import Run
 
@@ -83,7 +83,7 @@ def installation(run: Run) -> Installation:
     issues = applies and desired["private_ca"]
     return Installation(
         resume=bool(unheld or observed["access"][desired["staging_dir"]]),
-        protect_ca=desired["private_ca"] and bool(run.ca["exposed"] or keys_to_encrypt(run)),
+        protect_ca=desired["private_ca"] and bool(run.ca["exposed"] or keys_to_encrypt(run) or keys_for_vault(run)),
         create_account=manages_accounts and not (observed["system"]["user"] and observed["system"]["group"]),
         create_directories=applies and is_vacant and not rebuilds_foreign(run),
         create_ca=issues and not run.ca["exists"] and certificates_are_due(run),

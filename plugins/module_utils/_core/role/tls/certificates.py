@@ -15,7 +15,7 @@ from ...records.checks import CertificateOptions
 from ...records.cluster import MemberData
 from ...records.discovery import Data
 from ...records.hosts import HostData
-from ...tls.ca_state import CAS, SETTLED
+from ...tls.ca_state import CAS, SETTLED, ca_paths
 from ...tls.key_types import ECDSA, required_key_type
 from ..clients.clients import certificates_to_issue
 from ..run.state import Run, find_named, text_checksum, unique
@@ -63,6 +63,22 @@ def keys_to_encrypt(run: Run) -> list[str]:
     if unencrypted and run.ca_passphrase and not keeps_installed_cas(run):
         return unencrypted
     return []
+
+
+def vault_model(run: Run, name: str) -> str:
+    """Returns the path of the key in Ansible Vault whose secret a new key of the CA `name` gets; empty if none is.
+
+    That is the key that it replaces, or else any other.
+    """
+    vaulted = [path for path, protection in run.ca["keys"].items() if protection == "vault"]
+    same_ca_first = [path for path in (*ca_paths(name.rpartition("/")[2]), *vaulted) if path in vaulted]
+    return f"{run.options['ca_dir']}/{same_ca_first[0]}.key" if same_ca_first else ""
+
+
+def keys_for_vault(run: Run) -> list[str]:
+    """Returns the new CAs of a rotation whose keys are plain, although another key is in Ansible Vault."""
+    plain = [name for name, protection in run.ca["keys"].items() if protection == "plain" and name not in CAS]
+    return [name for name in plain if vault_model(run, name)]
 
 
 def _current_urls(run: Run, kind: _Urls) -> list[str]:

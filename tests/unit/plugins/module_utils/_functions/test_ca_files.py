@@ -23,12 +23,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._functions.host_cleanu
 from cryptography import x509
 
 from tests.integration.modules.driver import call_function
+from tests.support.checkouts import make_checkout, published, track
 from tests.support.documentation import ROOT
 from tests.support.trees import read_tree, write_tree
 from tests.unit.plugins.module_utils._module.host_tasks import in_both_modes, mode_of
 
 STORED = ROOT / "tests/unit/stored_formats/fixtures/ac6f989/ca"
 PASSPHRASE = "pässphrase 4711"
+VAULT = b"$ANSIBLE_VAULT;1.1;AES256\n3030\n"
 
 write = functools.partial(call_function, write_cas)
 
@@ -190,3 +192,46 @@ def test_an_unusable_given_bundle_is_named_by_its_variable(name):
     good = (STORED / "ca.crt").read_text()
     result = call_function(read_cas, bundles={"ca": good, "peer_ca": good, name: good[:200]})
     assert result["msg"].startswith(f"etcd_cluster_{name}_cert ")
+
+
+def plain_keys(root):
+    return [name for name, content in published(root).items() if b"PRIVATE KEY" in content]
+
+
+@pytest.mark.parametrize(("old_key", "is_tracked"), [(VAULT, True), (VAULT, False), (b"plain", True)])
+def test_no_plain_key_replaces_one_in_vault_or_in_git(tmp_path, old_key, is_tracked):
+    new_key = (STORED / "ca.key").read_bytes()
+    write_tree(tmp_path, {"new/ca.key": new_key, "ca.key": b"old", "peer-ca.key": old_key})
+    if is_tracked:
+        track(tmp_path, "peer-ca.key")
+    before = read_tree(tmp_path)
+    (tmp_path / "new/peer-ca.key").symlink_to("ca.key")
+    copies = {str(tmp_path / "new" / name): str(tmp_path / name) for name in ("ca.key", "peer-ca.key")}
+    assert not write(copies=copies, mode="0600").ok
+    assert not write(keys={str(tmp_path / "peer-ca.key"): new_key.decode()}, mode="0600").ok
+    assert not write(replaces=[str(tmp_path / "peer-ca.key")], mode="0600").ok
+    (tmp_path / "new/peer-ca.key").unlink()
+    assert read_tree(tmp_path) == before
+
+
+def test_encrypted_keys_replace_tracked_ones(tmp_path):
+    write_tree(tmp_path, {"new/ca.key": VAULT + b"31", "ca.key": VAULT, "peer-ca.key": b""})
+    track(tmp_path, "ca.key", "peer-ca.key")
+    (tmp_path / "peer-ca.key").unlink()
+    assert write(copies={str(tmp_path / "new/ca.key"): str(tmp_path / "ca.key")}, mode="0600").changed
+    assert not write(create=[tmp_path / "peer-ca"], organization="a", days=1, mode="0600").ok
+    assert write(create=[tmp_path / "peer-ca"], organization="a", days=1, mode="0600", passphrase=PASSPHRASE).changed
+    assert not (tmp_path / ".gitignore").exists()
+
+
+def test_git_stages_no_plain_key_in_any_stage_of_a_rotation(tmp_path):
+    write_tree(make_checkout(tmp_path), {".gitignore": b"*\n!*/\n!*.*\n"})
+    prepared, trusted = tmp_path / "new-prepared", tmp_path / "new-trusted"
+    assert create_ca(prepared, directory=prepared, gitignore=tmp_path).changed
+    assert plain_keys(tmp_path) == []
+    assert write(renames={str(prepared): str(trusted)}, mode="0600").changed
+    assert plain_keys(tmp_path) == []
+    assert write(copies={str(trusted / "ca.key"): str(tmp_path / "ca.key")}, mode="0600").changed
+    # As after a kill.
+    shutil.copyfile(tmp_path / "ca.key", tmp_path / "ca.key.new")
+    assert (plain_keys(tmp_path), "new-trusted/ca.crt" in published(tmp_path)) == ([], True)

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._functions import clie
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.clients import access, delivery, history
 
 from tests.integration.modules.driver import call_function
-from tests.support.checkouts import make_checkout, staged_files
+from tests.support.checkouts import make_checkout, staged_files, track
 from tests.unit.plugins.module_utils._module.host_tasks import fake_commands, fake_function
 
 FILES = {"client.env": "one\n", "ca.crt": "bundle\n"}
@@ -293,3 +293,21 @@ def test_git_stages_neither_the_key_nor_the_password(tmp_path):
     host.deliver({"ca.crt": "bundle"}, secrets={"client.env": "password", "etcd3.yml": "password"}, reload_command=[])
     (host.dest / "client.key").touch()
     assert staged_files(tmp_path) == ["client/.gitignore", "client/ca.crt"]
+
+
+def test_exceptions_of_the_user_expose_no_password(tmp_path):
+    host = Host(make_checkout(tmp_path))
+    host.dest.mkdir(exist_ok=True)
+    (host.dest / ".gitignore").write_text("*\n!*/\n!*.*\n")
+    host.deliver({"ca.crt": "bundle"}, secrets={"client.env": "password"}, reload_command=[])
+    assert staged_files(tmp_path) == ["client/.gitignore", "client/ca.crt"]
+
+
+def test_a_tracked_secret_may_stay_but_is_not_replaced(tmp_path):
+    host = Host(make_checkout(tmp_path))
+    host.deliver({"ca.crt": "old"}, secrets={"client.key": "old"}, reload_command=[])
+    track(tmp_path, "client")
+    host.deliver({"ca.crt": "new"}, secrets={"client.key": "old"}, reload_command=[])
+    before = {path.name: path.read_text() for path in host.dest.iterdir()}
+    host.fails({"ca.crt": "newer"}, secrets={"client.key": "new"})
+    assert {path.name: path.read_text() for path in host.dest.iterdir()} == before

@@ -15,6 +15,7 @@ from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import renewing
 
 READ = "ca_info"
+PREPARED = ["/ca/new-prepared/ca", "/ca/new-prepared/peer-ca"]
 VAULTED = {"keys": {"ca": "vault", "peer-ca": "plain"}, "usable": ["peer-ca"], "warnings": ["A key is in the vault."]}
 
 
@@ -106,9 +107,57 @@ def test_imported_keys_are_written_secretly():
 
 
 def test_a_rotation_begins_without_the_cas_of_an_abandoned_one():
-    step = play("ca.prepare_new", with_ca().context())
+    step = play("ca.prepare_new", with_ca(keys={}).context(ca_passphrase="phrase"))
     assert step.labels == ["host_cleanup", "ca_files"]
     assert step.args("ca_files")["create"] == ["/ca/new-prepared/ca", "/ca/new-prepared/peer-ca"]
+
+
+@pytest.mark.parametrize("passphrase", ["", "phrase"])
+@pytest.mark.parametrize(
+    ("keys", "models"),
+    [
+        ({"peer-ca": "vault", "ca": "vault"}, ["ca", "peer-ca"]),
+        ({"ca": "plain", "peer-ca": "vault"}, ["peer-ca", "peer-ca"]),
+        ({"peer-ca": "vault", "new-trusted/ca": "vault"}, ["new-trusted/ca", "peer-ca"]),
+    ],
+)
+def test_new_keys_are_in_vault_before_they_are_written(keys, models, passphrase):
+    step = play("ca.prepare_new", with_ca(keys=keys).context(ca_passphrase=passphrase))
+    (call,) = step.all("ca_files")
+    assert (call.args["create"], list(call.args["certificates"])) == ([], [f"{path}.crt" for path in PREPARED])
+    assert call.args["keys"] == {
+        f"{path}.key": f"encrypted like /ca/{model}.key" for path, model in zip(PREPARED, models)
+    }
+
+
+@pytest.mark.parametrize(
+    ("options", "answers"),
+    [({}, {"vault_secret": False}), ({"ca_host": "vault"}, {})],
+    ids=["no password", "on another host"],
+)
+def test_keys_that_stay_plain_are_tested_against_the_old_ones_before_any_change(options, answers):
+    step = play("ca.prepare_new", Run("rotate_certificates", **options).context(ca_passphrase=""), **answers)
+    assert step.calls[0].args["replaces"] == ["/ca/ca.key", "/ca/peer-ca.key"]
+    assert step.calls[-1].args["create"] == PREPARED
+
+
+@pytest.mark.parametrize("passphrase", ["", "phrase"])
+def test_plain_keys_of_an_unfinished_rotation_are_put_in_vault(passphrase):
+    run = with_ca("main", keys={"ca": "vault", "new-signing/ca": "plain", "new-signing/peer-ca": "vault"})
+    args = play("ca.protect", run.context(ca_passphrase=passphrase)).args("ca_files")
+    assert (args["keys"], args["encrypt"]) == ({"/ca/new-signing/ca.key": "encrypted like /ca/ca.key"}, [])
+
+
+@pytest.mark.parametrize("answers", [{"lookup": AnsibleError("unreadable")}, {"vault_secret": False}])
+def test_a_run_without_the_vault_secret_leaves_those_keys(answers):
+    run = with_ca("main", keys={"ca": "vault", "new-signing/ca": "plain"})
+    assert play("ca.protect", run.context(ca_passphrase=""), **answers).args("ca_files")["keys"] == {}
+
+
+def test_an_imported_key_is_put_in_vault_like_the_other():
+    run = with_ca("adopt", exists=False, keys={"peer-ca": "vault"}).discover(instance())
+    step = play("ca.store", run.context(imported_keys={"results": [{"name": "ca", "content": "S0VZ"}]}))
+    assert step.args("ca_files")["keys"] == {"/ca/ca.key": "encrypted like /ca/peer-ca.key"}
 
 
 def test_lost_cas_are_saved_from_the_hosts_before_anything_is_deleted():

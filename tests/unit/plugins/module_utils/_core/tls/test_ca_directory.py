@@ -8,15 +8,15 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_directory import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.key_protection import (
     PASSPHRASE,
     PLAIN,
-    UNREADABLE,
     VAULT,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_directory import (
     CaDirectory,
     CaKey,
     problems_of,
-    protection_of,
     warnings_of,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import private_cas
@@ -35,22 +35,6 @@ def keys(*protections: str, problems: tuple[str, ...] = ("", "")) -> dict[str, C
 
 def directory(**found: Any) -> CaDirectory:
     return CaDirectory("/ca", **{"keys": keys(PLAIN, PLAIN), **found})
-
-
-@pytest.mark.parametrize(
-    ("text", "protection"),
-    [
-        ("-----BEGIN PRIVATE KEY-----\n…", PLAIN),
-        ("-----BEGIN EC PRIVATE KEY-----\n…", PLAIN),
-        ("-----BEGIN ENCRYPTED PRIVATE KEY-----\n…", PASSPHRASE),
-        ("-----BEGIN EC PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n…", PASSPHRASE),
-        ("$ANSIBLE_VAULT;1.1;AES256\n3031", VAULT),
-        ("", PLAIN),
-        (None, UNREADABLE),
-    ],
-)
-def test_key_protection_is_detected(text, protection):
-    assert protection_of(text) == protection
 
 
 @pytest.mark.parametrize(

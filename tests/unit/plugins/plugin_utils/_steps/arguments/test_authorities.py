@@ -5,6 +5,7 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import ca, former_hosts
+from cryptography import x509
 
 from tests.unit.plugins.module_utils._core.role.existing.test_expired import LEAF
 from tests.unit.plugins.module_utils._core.role.instances import instance
@@ -43,6 +44,7 @@ def test_exposed_and_plain_keys_are_protected():
         **KEY_ACCESS,
         "restrict": ["/ca/peer-ca.key"],
         "encrypt": ["/ca/ca"],
+        "keys": {},
     }
 
 
@@ -106,7 +108,7 @@ def test_adopted_cas_are_stored_with_the_access_of_the_directory():
 
 
 def test_rotation_deletes_only_unfinished_cas_and_creates_new_ones_beside_the_old():
-    step = record("ca.prepare_new", with_shared_ca(cluster()).context("h2"))
+    step = record("ca.prepare_new", with_shared_ca(cluster(), keys={}).context("h2"))
     assert [path for call in step.all("host_cleanup") for path in call.args["paths"]] == [
         "/ca/new-prepared",
         "/ca/new-trusted",
@@ -120,7 +122,16 @@ def test_rotation_deletes_only_unfinished_cas_and_creates_new_ones_beside_the_ol
         "create": ["/ca/new-prepared/ca", "/ca/new-prepared/peer-ca"],
         "organization": "orders",
         "days": 900,
+        "keys": {},
+        "certificates": {},
     }
+
+
+def test_new_ca_in_vault_has_the_name_and_lifetime_of_any_other():
+    args = record("ca.prepare_new", with_shared_ca(cluster()).context("h2")).args("ca_files")
+    certificate = x509.load_pem_x509_certificate(args["certificates"]["/ca/new-prepared/peer-ca.crt"].encode())
+    assert certificate.subject.rfc4514_string() == "CN=orders peer-ca,O=orders"
+    assert (certificate.not_valid_after_utc - certificate.not_valid_before_utc).days == 900
 
 
 def test_rotation_without_keys_first_saves_the_cas_that_the_hosts_trust():
