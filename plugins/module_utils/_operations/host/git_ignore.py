@@ -234,7 +234,7 @@ def _append(file: Path, rules: t.Sequence[str]) -> None:
     heading = [] if _HEADING in _lines(file) else [_HEADING]
     with open(file, "a+b", opener=lambda path, flags: os.open(path, flags | os.O_NOFOLLOW, 0o666)) as opened:
         opened.seek(max(opened.tell() - 1, 0))
-        line_end = "" if opened.read() in (b"", b"\n") else "\n"
+        line_end = "" if opened.read(1) in (b"", b"\n") else "\n"
         opened.write(os.fsencode(line_end + "".join(f"{line}\n" for line in (*heading, *rules))))
     flush(str(file))
 

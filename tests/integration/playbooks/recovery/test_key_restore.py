@@ -170,7 +170,7 @@ def test_without_variables_the_history_is_saved_and_undoes_a_deletion_and_an_ove
     assert not history.exists()
 
     listing = play_in_shell(site, "restore_keys", "-vvv", backup_keep=1)
-    assert sorted(path.suffix for path in history.iterdir()) == [".age", ".json"]
+    assert sorted(path.suffix for path in history.iterdir() if path.name != ".gitignore") == [".age", ".json"]
     assert (backups(site), str(min(saved)) in listing.split()) == (saved, True)
     (command,) = undo_commands(listing, "restore_revision")
     (search,) = re.findall(r"^ +(ansible-playbook .*--check.*)$", listing, re.MULTILINE)

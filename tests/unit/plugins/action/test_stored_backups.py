@@ -52,7 +52,7 @@ def test_backup_is_stored_and_uploaded_as_plaintext_only_without_recipients(tmp_
         assert [content for name, content in files.items() if ".db" in name and not name.endswith(".json")] == [
             expected
         ]
-    assert read_tree(tmp_path / "plaintext") == {}
+    assert set(read_tree(tmp_path / "plaintext")) <= {".gitignore"}
 
 
 @pytest.mark.parametrize(
