@@ -25,6 +25,7 @@ from ..._formats.bbolt.key_digests import key_digests
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
+from ..host import git_ignore
 from ..host.atomic import rename
 from .disk_space import require_disk_space
 from .download import Download, Target, download
@@ -239,7 +240,9 @@ def _require_writable(path: str) -> None:
 
 @contextlib.contextmanager
 def partial_file(path: str) -> t.Iterator[int]:
-    """Yields an exclusively locked file, and deletes it afterwards unless it was renamed."""
+    """Yields an exclusively locked file, and deletes it afterwards unless it was renamed. Git ignores both names."""
+    final_path = path[: -len(PARTIAL_SUFFIX)]
+    git_ignore.protect(path, final_path, final_path + _STALE_SUFFIX)
     descriptor = _open_locked(path)
     try:
         yield descriptor
