@@ -56,9 +56,9 @@ _HEADING = "# Data and keys of quorum.etcd"
 # Enough for the lines that mark a key as encrypted.
 _HEAD_BYTES = 1024
 _GIT_TIMEOUT = 30
-# Root or a colleague may work in another user's checkout, so the queries start none of the programs that it names.
-# The global rules are those of this user, and not of the one who commits.
-_GIT_SETTINGS = ("safe.directory=*", "core.fsmonitor=", f"core.excludesFile={os.devnull}")
+# The queries start none of the programs that a checkout names. The global rules are those of this user, and not of the
+# one who commits.
+_GIT_SETTINGS = ("core.fsmonitor=", f"core.excludesFile={os.devnull}")
 _GIT_VARIABLES = {"GIT_ALLOW_PROTOCOL": "none"}
 
 

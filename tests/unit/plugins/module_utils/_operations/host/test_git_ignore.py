@@ -212,18 +212,19 @@ def test_tracked_path_is_refused_until_it_is_removed_from_git(tmp_path, exists):
     git_ignore.protect(str(tmp_path / "a b/key"))
 
 
-def test_git_is_asked_in_the_checkout_of_another_user(tmp_path, monkeypatch):
-    write(tmp_path, ["key"])
-    track(tmp_path, "key")
+def test_a_rule_is_added_if_git_distrusts_the_checkout_of_another_user(tmp_path, monkeypatch):
+    make_checkout(tmp_path)
     git(tmp_path, "config", "core.fsmonitor", f"touch {tmp_path}/ran")
 
     def as_another_user(command, seconds, output, environment):
         return execute(command, seconds, output, {**environment, "GIT_TEST_ASSUME_DIFFERENT_OWNER": "1"})
 
     monkeypatch.setattr(git_ignore, "execute", as_another_user)
-    with pytest.raises(ExposedSecret):
-        git_ignore.protect(str(tmp_path / "key"))
+    git_ignore.protect(str(tmp_path / "key"))
     assert not (tmp_path / "ran").exists()
+    git(tmp_path, "config", "--unset", "core.fsmonitor")
+    write(tmp_path, ["key"])
+    assert list(published(tmp_path)) == [".gitignore"]
 
 
 @pytest.mark.parametrize(
