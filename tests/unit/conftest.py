@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Isolates the unit tests from other hosts and from the speed of the disk."""
+"""Isolates the unit tests from other hosts, from running members and from the speed of the disk."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import os
 import socket
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import member_disks
 
 
 def _is_loopback(host):
@@ -43,6 +44,14 @@ def _fail_on_blocked_connections(_blocked_addresses):
     addresses = _blocked_addresses.copy()
     _blocked_addresses.clear()
     assert addresses == [], "replace the function that opens this connection"
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _without_running_members():
+    """An etcd that runs on this machine would change how much disk space a snapshot needs."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(member_disks, "pids_matching", lambda _accepts: [])
+        yield
 
 
 @pytest.fixture(scope="module", autouse=True)

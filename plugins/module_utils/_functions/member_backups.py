@@ -11,7 +11,7 @@ import typing as t
 
 from .._core.backup.names import BackupName
 from .._core.backup.offsite import unusable
-from .._core.backup.snapshots import Snapshot
+from .._core.backup.snapshots import Snapshot, host_retention
 from .._core.records.snapshots import Listing
 from .._operations.archive.bucket_files import BucketFiles
 from .._operations.archive.other_snapshots import best_snapshot
@@ -19,11 +19,13 @@ from .._operations.backup import catalog
 from .._operations.backup.age import check_recipients
 from .._operations.backup.backups import staging_file, store_snapshot
 from .._operations.backup.offsite_check import offsite_problem
+from .._operations.backup.recorded_retention import record_retention, set_by_timer
 from .._operations.backup.snapshot_input import is_plain
 from .._operations.backup.snapshot_records import SUFFIX, parse_members, record_warnings, remove_snapshot
 from .._operations.backup.staging import copy_privately, give_to_owner
 from .._operations.backup.verification import read_snapshot
 from .._operations.cluster.exceptions import Refused
+from .._operations.discovery.schedule import config_of_timer
 from .._operations.host.atomic import flush
 from .._operations.restore.contents import describe_snapshot
 from .results import Outcome, Result
@@ -108,7 +110,8 @@ def _store(source: str, directory: str, record: Result, may_link: bool) -> None:
     extension = catalog.replay_extension(replay, record["sha256"])
     with contextlib.suppress(FileExistsError):
         os.makedirs(os.path.dirname(directory.rstrip("/")), 0o755)
-    with staging_file(directory, record["size"]) as staging:
+    # The reserve for etcd's growth must not prevent a restore.
+    with staging_file(directory, record["size"], keeps_reserve=False) as staging:
         copy_privately(source, staging, may_link)
         name = BackupName(record["taken_at"].replace(":", "-"))
         stored = store_snapshot(Snapshot(staging, **record), directory, extension, name, replay=replay)
@@ -116,6 +119,20 @@ def _store(source: str, directory: str, record: Result, may_link: bool) -> None:
     for path in (directory, stored.path, record_path):
         give_to_owner(path, owner_reference)
     flush(stored.path, record_path)
+
+
+def record_timer_retention(*, timer_file: str, check_mode: bool = False) -> Outcome:
+    """Records the retention that a backup timer is installed with in its directory, unless that is the default.
+
+    The job does so too, but it may not have run yet, or be of an earlier release. Raises Refused.
+    """
+    config = config_of_timer(timer_file) or {}
+    limits = config.get("keep"), config.get("keep_days") or None
+    directory = config.get("directory", "")
+    if any(limits) and os.path.isdir(directory) and not check_mode:
+        with refusing_os_errors(directory):
+            record_retention(directory, set_by_timer(config.get("data_dir", "")), host_retention(*limits))
+    return {}
 
 
 def check_upload(*, host: str, recipients: t.Sequence[str] = (), offsite: Offsite | None = None) -> Outcome:

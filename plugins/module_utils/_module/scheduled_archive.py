@@ -82,9 +82,20 @@ class Archive(Job):
         self.cluster_id = hex_id(data.cluster_id)
         self.member_id = hex_id(data.member_id)
         size = os.path.getsize(database_path(data_dir))
-        self.store = Store(self.backup_settings["directory"], f".{os.path.basename(self.settings['directory'])}", size)
+        scratch = f".{os.path.basename(self.settings['directory'])}"
+        self.store = Store(self.backup_settings["directory"], scratch, size, self._make_room)
         # It may wait for a scheduled backup, and then take one.
         self.limit_time(2 * (backup_seconds(size) + int(offsite_seconds(size, self.destination.timeout))))
+
+    def _make_room(self, size: int) -> None:
+        """Deletes old backups for `size` more bytes if the retention allows that, but none that the archive needs."""
+        from .._operations.backup.host_retention import HostRetention, last_rehearsed
+
+        with lock_directory(self.store.directory):
+            spared = last_rehearsed(self._backup_status() or {})
+            if self.state:
+                spared += map(self.store.path, [backup_file(self.state.base.name), *self.state.pending])
+            HostRetention(self.backup_settings, self.warnings, spared).make_room_for_archive(self.cluster_id, size)
 
     def _read_state(self) -> State | None:
         """Returns the archive's saved position, or None if it is missing or unusable. Refuses a newer format."""

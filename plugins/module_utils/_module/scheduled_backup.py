@@ -5,17 +5,18 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import shutil
 import typing as t
 
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.names import HOST, parse_backup_name, taker_name
-from .._core.backup.snapshots import Snapshot, host_retention
+from .._core.backup.snapshots import Snapshot
 from .._core.backup.v2_keys import left_out_text, unknown_warnings, v2_keys_left_out
 from .._core.refusals import terms
 from .._core.refusals.advice import advise
-from .._core.state.model import V2Keys, hex_id
+from .._core.state.model import Cluster, V2Keys, hex_id
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .._core.state.versions import may_have_v2_keys
 from .._operations.archive.directory import lock_directory, remove_orphans
@@ -23,22 +24,25 @@ from .._operations.backup.backups import (
     location_digest,
     name_backup,
     rehearsal_status,
-    remove_outdated,
     staging_path,
     store_snapshot,
 )
 from .._operations.backup.catalog import taken_backups
+from .._operations.backup.disk_space import require_disk_space
 from .._operations.backup.encrypted import store_encrypted
+from .._operations.backup.host_retention import HostRetention, last_rehearsed
 from .._operations.backup.offsite import copy_offsite
 from .._operations.backup.snapshot import take_snapshot
-from .._operations.backup.snapshot_records import remove_snapshot, snapshot_data
+from .._operations.backup.snapshot_records import list_abandoned, remove_snapshot, snapshot_data
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe
 from .._operations.data.data_dir import inspect_data_dir
 from .._operations.data.raft_files import read_v2_keys
+from .._operations.host.atomic import remove
 from .._operations.host.job_status import has_archive_stopped
 from .._operations.restore.rehearsal import rehearse
+from .._operations.restore.writer import WAL_SEGMENT_BYTES
 from .job import Job, error_text, job_connection
 
 # The subdirectory that has the encrypted copy of a backup during its upload.
@@ -66,6 +70,8 @@ class Backup(Job):
     """The scheduled job that takes a backup. `has_all_steps_run` stays false after a stale one, or an interruption."""
 
     has_all_steps_run = False
+    # Whether the snapshot equals a stored one, which this run uses instead.
+    is_duplicate = False
 
     def exclusive(self) -> t.ContextManager[None]:
         """Returns a lock on the backup directory, where the WAL archive job takes backups too."""
@@ -74,14 +80,15 @@ class Backup(Job):
     def work(self) -> str:
         """Takes a backup, rehearses its restore, copies it off-site and applies retention. Returns the log line."""
         self.settings = {**_DEFAULTS, **self.settings}
+        self.retention = HostRetention(self.settings, self.warnings, spared=last_rehearsed(self.previous))
+        self.retention.record()
         snapshot = self._take_snapshot()
-        if not snapshot.is_stale:
-            self.result.update(newest=snapshot_data(snapshot))
-        self.result.update(self._rehearse(snapshot))
+        self._rehearse_and_keep(snapshot)
         self.result["offsite_error"] = self._copy_offsite(snapshot)
         if snapshot.is_stale:
             return ""
-        self._apply_retention(snapshot)
+        if not self.result["rehearsal_error"]:
+            self.retention.apply(snapshot)
         # The archive has yet to copy the writes since this backup from the increments of the previous one.
         previous_backup = self.previous.get("newest") or {}
         remove_orphans(self.settings["directory"], spared_backup=previous_backup.get("path", ""))
@@ -101,11 +108,32 @@ class Backup(Job):
             raise Refused(v2_keys_left_out(message, _V2_CONSENT))
         self.warnings += unknown_warnings(keys)
 
-    def _apply_retention(self, snapshot: Snapshot) -> None:
-        """Deletes the outdated backups beside a new snapshot, unless its restore rehearsal has failed."""
-        if not self.result["rehearsal_error"]:
-            retention = host_retention(self.settings["keep"], self.settings["keep_days"] or None)
-            self.warnings += remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention).warnings
+    def _rehearse_and_keep(self, snapshot: Snapshot) -> None:
+        """Rehearses a new backup, and makes it the newest. Deletes it and raises Refused if it takes etcd's reserve."""
+        if not snapshot.is_stale:
+            self.result["newest"] = snapshot_data(snapshot)
+        rehearsal = self._rehearse(snapshot)
+        self.result["rehearsal_error"] = rehearsal["rehearsal_error"]
+        try:
+            self.retention.make_room_after(
+                snapshot, may_displace=not (snapshot.is_stale or rehearsal["rehearsal_error"])
+            )
+        except Refused:
+            # The status goes on describing the previous backup.
+            for name in ("newest", "etcd_version"):
+                self.result.pop(name, None)
+            if not self.is_duplicate:
+                remove_snapshot(snapshot.path)
+            raise
+        self.result.update(rehearsal)
+
+    def _make_room(self, cluster: Cluster, path: str, size: int) -> None:
+        """Deletes what a killed run has left, and requires room for a snapshot at `path`. Raises Refused, OSError."""
+        remove(*list_abandoned(path))
+        shutil.rmtree(os.path.join(self.settings["directory"], _UPLOAD_DIRECTORY), ignore_errors=True)
+        # The reserve has room for the database of a rehearsal, but on a small disk not for its WAL.
+        self.retention.make_room_before(cluster, size, 2 * WAL_SEGMENT_BYTES if self.settings["rehearse_with"] else 0)
+        require_disk_space(path, size)
 
     def _copy_offsite(self, snapshot: Snapshot) -> str | None:
         """Copies a snapshot off-site, encrypted if there are recipients. Returns the error message, or None."""
@@ -114,10 +142,8 @@ class Backup(Job):
         if not (command and self.settings["recipients"]):
             return copy_offsite(command, snapshot.path, timeout)
         directory = os.path.join(self.settings["directory"], _UPLOAD_DIRECTORY)
-        # A killed run leaves its copy.
-        shutil.rmtree(directory, ignore_errors=True)
         try:
-            encrypted = store_encrypted(snapshot, directory, self.settings["recipients"])
+            encrypted = store_encrypted(snapshot, directory, self.settings["recipients"], is_temporary=True)
             return copy_offsite(command, encrypted.path, timeout)
         except (Refused, OSError) as problem:
             return error_text(problem)
@@ -133,7 +159,10 @@ class Backup(Job):
             size = max((status.db_size for status in cluster.statuses), default=0)
             self._allow_time_for(size)
             idle_timeout = self.settings["stall_timeout"] + size / SLOWEST_BYTES_PER_SECOND
-            download = take_snapshot(pool, staging_path(directory), idle_timeout, check_mode=False)
+            make_room = functools.partial(self._make_room, cluster)
+            download = take_snapshot(
+                pool, staging_path(directory), idle_timeout, check_mode=False, require_space=make_room
+            )
         self.warnings += download.warnings
         self.result["damaged_members"] = list(download.damaged)
         snapshot = self._store(t.cast(Snapshot, download.snapshot))
@@ -148,6 +177,7 @@ class Backup(Job):
         # Nothing is pruned during an outage, so its identical snapshots would fill the disk.
         duplicate = snapshot.is_stale and _stored_duplicate(snapshot, directory)
         if duplicate:
+            self.is_duplicate = True
             remove_snapshot(snapshot.path)
             return duplicate
         member_id = inspect_data_dir(self.settings["data_dir"], self.settings["wal_dir"]).member_id

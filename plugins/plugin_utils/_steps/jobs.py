@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ...module_utils._core.backup.offsite import required_files
 from ...module_utils._core.deploy.authentication import ROOT
 from ...module_utils._core.records.connection import ConnectionOptions
@@ -86,7 +88,7 @@ def install(step: Step) -> Result:
         for job in due:
             action = "stop" if jobs.is_dormant(run, job) else "restart"
             starts += [_enabling_call(job), Call(commands.run, argv=["systemctl", action, f"{job['unit']}.timer"])]
-    step.calls(*remaining_checks, *removals, *installations, *starts)
+    step.calls(*remaining_checks, *retention_calls(run, due), *removals, *installations, *starts)
     changes = {job["name"]: jobs.due_change(run, job) for job in due}
     return {"jobs": list(changes), "changes": changes, "time": run.observed["time"]}
 
@@ -168,6 +170,12 @@ def _run_job(step: Step, job: JobData) -> str:
     return f"The test of the {job['title']} failed on {step.host}: {log['stdout'] or result['stderr']}"
 
 
+def retention_calls(run: Run, replaced: t.Iterable[JobData]) -> list[Call[Result]]:
+    """Returns the call that records the backup timer's retention, if that is among the jobs to rewrite or remove."""
+    installed = (job for job in replaced if job["name"] == BACKUP and jobs.timer_of(run, job))
+    return [Call(member_backups.record_timer_retention, timer_file=job["timer_file"]) for job in installed]
+
+
 def removal_call(run: Run, job: JobData) -> Call[Result]:
     return Call(host_cleanup.clean_up, **jobs.removal_options(run, job))
 
@@ -178,5 +186,5 @@ def remove(step: Step) -> Result:
     run = step.run
     due = jobs.to_remove(run) if run.maybe_observed else []
     step.when(due, "this host has a job that is no longer wanted")
-    step.calls(*(removal_call(run, job) for job in due))
+    step.calls(*retention_calls(run, due), *(removal_call(run, job) for job in due))
     return {"jobs": [job["name"] for job in due], "time": run.observed["time"]}

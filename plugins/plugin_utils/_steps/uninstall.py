@@ -19,7 +19,7 @@ from .._call import Call
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Result, Step
 from . import change, discard, identity, members, protections, reports
-from .jobs import removal_call
+from .jobs import removal_call, retention_calls
 
 
 @reads(QUERY_HOST)
@@ -76,9 +76,12 @@ def stop(step: Step) -> Result:
     """Removes the role's timers, and stops and disables the member."""
     run = step.run
     step.when(run.options["is_deployed"], "this host has the role's unit")
-    own_jobs = (job for job in run.desired["jobs"].values() if jobs.timer_of(run, job) or not job["conflicts"])
+    own_jobs = [job for job in run.desired["jobs"].values() if jobs.timer_of(run, job) or not job["conflicts"]]
     step.calls(
-        *(removal_call(run, job) for job in own_jobs), Call(member_service.stop, **members.unit_of(run), disable=True)
+        # A full or failed backup disk must not prevent the removal.
+        *(call.optional() for call in retention_calls(run, own_jobs)),
+        *(removal_call(run, job) for job in own_jobs),
+        Call(member_service.stop, **members.unit_of(run), disable=True),
     )
     return {}
 

@@ -452,14 +452,16 @@ argument_specs:
         default: "/var/backups/{{ etcd_cluster_service }}"
       etcd_cluster_backup_keep:
         description:
-          - Number of backups to keep on the controller and on each host. By default, the controller keeps all, and a
-            host 7 and those of the last hour.
-          - A host also keeps the first backup of each of that many days, up to 7.
+          - Number of backups to keep on the controller and on each host. A host also keeps the first backup of each of
+            that many days, up to 7.
+          - Without this and O(etcd_cluster_backup_keep_days), the controller keeps all. A host then keeps 7 and those
+            of the last hour, or fewer if etcd needs the disk space, and always those that the last values would keep.
         type: int
         default: null
       etcd_cluster_backup_keep_days:
         description:
           - Maximum backup age in days, or V(0) for no limit. The newest backup is always kept.
+          - Without O(etcd_cluster_backup_keep), all backups of these days are kept.
         type: int
         default: 0
       etcd_cluster_backup_rehearse:

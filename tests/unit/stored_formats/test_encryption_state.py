@@ -41,10 +41,16 @@ def test_the_settings_of_a_timer_have_neither_its_password_nor_its_command(tmp_p
         "recipients": ["age1"],
         "copies_offsite": True,
         "rehearses": True,
-        "keep": 7,
+        "keep": None,
         "keep_days": 3,
         "owner": ["10.0.0.1:2380"],
     }
+
+
+@pytest.mark.parametrize(("data_dir", "count"), [("/var/lib/etcd", 30), ("/other", 7)])
+def test_a_timer_with_the_default_retention_keeps_the_number_of_an_earlier_run(tmp_path, data_dir, count):
+    config = {"directory": str(SAMPLES / "retention"), "data_dir": data_dir, "keep": None}
+    assert settings_in(tmp_path, json.dumps(config))["keep"] == count
 
 
 def test_a_timer_from_before_encryption_has_no_recipients(tmp_path):

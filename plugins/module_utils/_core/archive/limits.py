@@ -8,7 +8,7 @@ from __future__ import annotations
 MIN_INTERVAL_SECONDS = 10
 MAX_INTERVAL_SECONDS = 86400
 RESERVED_INODES = 1000
-_MIN_MARGIN_BYTES = 256 * 2**20
+MIN_MARGIN_BYTES = 256 * 2**20
 _MAX_MARGIN_BYTES = 8 * 2**30
 _IMMEDIATE_BACKUPS = 3
 _FIRST_DELAY_SECONDS = 600
@@ -17,7 +17,7 @@ _MAX_DELAY_SECONDS = 6 * 3600
 
 def reserved_bytes(database_size: int, disk_size: int) -> int:
     """Returns the disk space that the WAL archive must leave free for a defragmentation, a backup and etcd's growth."""
-    margin = max(_MIN_MARGIN_BYTES, min(disk_size // 10, _MAX_MARGIN_BYTES))
+    margin = max(MIN_MARGIN_BYTES, min(disk_size // 10, _MAX_MARGIN_BYTES))
     return 2 * database_size + margin
 
 

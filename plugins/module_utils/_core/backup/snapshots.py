@@ -102,20 +102,24 @@ class Retention(t.NamedTuple):
     """The number of snapshots to keep, including the newest, and their maximum age. None means no limit.
 
     Beyond `keep`, the first snapshot stays for each of the last `daily` days that have one, as does any snapshot
-    that is younger than `min_age` seconds.
+    that is younger than `min_age` seconds. Whatever one of the `earlier` retentions would keep stays too.
     """
 
     keep: int | None = None
     days: float | None = None
     daily: int = 0
     min_age: float = 0
+    earlier: tuple[Retention, ...] = ()
 
 
-def host_retention(keep: int | None, days: float | None) -> Retention:
-    """Returns the retention of scheduled backups, in which frequent or extra ones cannot displace all earlier ones."""
-    if keep is None:
-        return Retention(DEFAULT_HOST_KEEP, days, daily=DEFAULT_HOST_KEEP, min_age=_RECENT_SECONDS)
-    return Retention(keep, days, daily=min(keep, DEFAULT_HOST_KEEP))
+def host_retention(keep: int | None, days: float | None, earlier: t.Iterable[Retention] = ()) -> Retention:
+    """Returns the retention of scheduled backups, in which frequent or extra ones cannot displace all earlier ones.
+
+    Without either limit, that is the default. It spares what the `earlier` retentions, which the user has set, keep.
+    """
+    if keep is None and days is None:
+        return Retention(DEFAULT_HOST_KEEP, daily=DEFAULT_HOST_KEEP, min_age=_RECENT_SECONDS, earlier=tuple(earlier))
+    return Retention(keep, days, daily=min(keep or 0, DEFAULT_HOST_KEEP))
 
 
 def expired_snapshots(
@@ -135,6 +139,9 @@ def expired_snapshots(
         return ()
     newest_first = _cluster_snapshots(stored, current)
     expired = [snapshot for snapshot in _beyond_retention(newest_first, retention) if snapshot.path != current.path]
+    for earlier in retention.earlier:
+        beyond_earlier = set(_beyond_retention(newest_first, earlier))
+        expired = [snapshot for snapshot in expired if snapshot in beyond_earlier]
     if not expired:
         return ()
     protected = set(_protected_by_rebuild(newest_first, diverged))

@@ -182,7 +182,8 @@ class BackupSettings(t.TypedDict):
     recipients: list[str]
     copies_offsite: bool
     rehearses: bool
-    keep: int
+    # None if only the age limits the backups.
+    keep: int | None
     keep_days: int
     owner: list[str]
 

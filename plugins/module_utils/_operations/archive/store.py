@@ -11,6 +11,7 @@ import typing as t
 
 from ..._core.archive.increments import Header
 from ..._core.archive.limits import RESERVED_INODES, reserved_bytes
+from ..._core.backup.reserve import SCHEDULED_STEP
 from ..._core.refusals.refusal import TOO_LITTLE_ROOM, Refusal
 from ..._core.state.sizes import size_text
 from ..._formats.wire_format import Fields
@@ -19,18 +20,19 @@ from ..host.atomic import remove, rename
 from .increment_file import IncrementWriter
 
 _CHECKED_BYTES = 8 * 2**20
-_MAKE_ROOM = "Free disk space, lower etcd_cluster_backup_keep, or move etcd_cluster_backup_host_dir to a larger disk."
 
 
 class Store(t.NamedTuple):
     """The backup directory in which a host keeps its increments.
 
-    `scratch` is the name of the job's own temporary file, because two clusters may share the directory.
+    `scratch` is the name of the job's own temporary file, because two clusters may share the directory. `make_room`
+    tries to free the reserve and so many further bytes.
     """
 
     directory: str
     scratch: str
     database_size: int
+    make_room: t.Callable[[int], None] | None = None
 
     def path(self, name: str) -> str:
         return os.path.join(self.directory, name)
@@ -38,14 +40,17 @@ class Store(t.NamedTuple):
     def require_room(self, size: int) -> None:
         """Refuses a file of this size if it would use the space or inodes left for etcd. Raises Refused and OSError."""
         disk = os.statvfs(self.directory)
-        free = disk.f_bavail * disk.f_frsize
         reserve = reserved_bytes(self.database_size, disk.f_blocks * disk.f_frsize)
+        if self.make_room and disk.f_bavail * disk.f_frsize - size < reserve:
+            self.make_room(size)
+            disk = os.statvfs(self.directory)
+        free = disk.f_bavail * disk.f_frsize
         if free - size < reserve:
             message = f"{self.directory} has {size_text(free)} free, and {size_text(reserve)} is reserved for etcd"
-            raise Refused(Refusal(TOO_LITTLE_ROOM, message, _MAKE_ROOM))
+            raise Refused(Refusal(TOO_LITTLE_ROOM, message, SCHEDULED_STEP))
         if disk.f_files and disk.f_favail < RESERVED_INODES:
             raise Refused(
-                Refusal(TOO_LITTLE_ROOM, f"{self.directory} has only {disk.f_favail} free inodes", _MAKE_ROOM)
+                Refusal(TOO_LITTLE_ROOM, f"{self.directory} has only {disk.f_favail} free inodes", SCHEDULED_STEP)
             )
 
 

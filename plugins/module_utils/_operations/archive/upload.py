@@ -69,4 +69,4 @@ def _encrypted_backup(path: str, directory: str, recipients: t.Sequence[str]) ->
     from ..backup.encrypted import store_encrypted
     from ..backup.verification import read_snapshot
 
-    return store_encrypted(read_snapshot(path), directory, recipients).path
+    return store_encrypted(read_snapshot(path), directory, recipients, is_temporary=True).path

@@ -30,6 +30,8 @@ from ..host.atomic import flush, remove, remove_tree, rename
 from . import catalog
 from .age import is_encrypted
 from .disk_space import require_disk_space
+from .recorded_retention import set_by_task, try_to_record
+from .room import require_backup_space
 from .snapshot_records import (
     SUFFIX,
     differs_from_record,
@@ -51,14 +53,15 @@ _SHA256 = re.compile("[0-9a-f]{64}")
 
 
 @contextlib.contextmanager
-def staging_file(directory: str, size: int) -> t.Iterator[str]:
+def staging_file(directory: str, size: int, keeps_reserve: bool = True) -> t.Iterator[str]:
     """Yields a hidden temporary path for an unverified file of `size` bytes.
 
-    Raises Refused if disk space is insufficient, and OSError.
+    Raises Refused if disk space is insufficient, and OSError. `keeps_reserve` is for a file that stays as a backup.
     """
     os.makedirs(directory, mode=0o700, exist_ok=True)
     remove_leftovers(os.path.join(directory, f"{_STAGING_PREFIX}*"))
-    require_disk_space(os.path.join(directory, STAGING_NAME), size)
+    require_space = require_backup_space if keeps_reserve and size else require_disk_space
+    require_space(os.path.join(directory, STAGING_NAME), size)
     staging = tempfile.mkdtemp(prefix=_STAGING_PREFIX, dir=directory)
     try:
         yield os.path.join(staging, STAGING_NAME)
@@ -201,6 +204,16 @@ class Pruned(t.NamedTuple):
 def remove_outdated(
     path: str, cluster_id: str | None, revision: int | None, retention: Retention, check_mode: bool = False
 ) -> Pruned:
+    """Applies the retention of a task, and records it for any timer that uses the directory. Raises Refused."""
+    removed, warnings = prune(path, cluster_id, revision, retention, check_mode)
+    if cluster_id and retention != Retention() and not check_mode:
+        warnings += try_to_record(os.path.dirname(path), set_by_task(cluster_id), retention)
+    return Pruned(removed, warnings)
+
+
+def prune(
+    path: str, cluster_id: str | None, revision: int | None, retention: Retention, check_mode: bool = False
+) -> Pruned:
     """Deletes the expired backups and abandoned partial files beside the verified snapshot at `path`, which stays.
 
     Does nothing if `retention` sets no limit. Raises Refused.
@@ -209,7 +222,7 @@ def remove_outdated(
         return Pruned([], [])
     newest = StoredSnapshot(path, cluster_id or "", 0, revision)
     try:
-        expired, mismatched = _find_expired(newest, retention)
+        expired, mismatched = find_expired(newest, retention)
         paths = [*expired, *list_abandoned(path)]
         if not check_mode:
             for outdated in paths:
@@ -220,7 +233,7 @@ def remove_outdated(
         raise path_error(path, error) from error
 
 
-def _find_expired(newest: StoredSnapshot, retention: Retention) -> tuple[tuple[str, ...], list[str]]:
+def find_expired(newest: StoredSnapshot, retention: Retention) -> tuple[tuple[str, ...], list[str]]:
     """Returns the snapshots to remove, and those that were left out because they differ from their records.
 
     Only files that the result depends on are hashed: those to be removed, and those that indicate a rebuilt cluster.

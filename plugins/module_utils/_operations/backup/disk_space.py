@@ -7,14 +7,23 @@ from __future__ import annotations
 
 import os
 
+from ..._core.backup.reserve import check_temporary_file
 from ..._core.backup.snapshot_refusals import check_disk_space
 from ..cluster.exceptions import Refused
+from ..host.member_disks import database_size_beside, running_members
 
 
-def require_disk_space(path: str, needed: int) -> None:
-    """Requires `needed` free bytes in the path's directory. Raises Refused, OSError."""
+def require_disk_space(path: str, needed: int, margin: int = 0) -> None:
+    """Requires `needed` free bytes in the path's directory, and a `margin`. Raises Refused, OSError.
+
+    If a running member uses that disk, also requires room for its writes.
+    """
     directory = os.path.dirname(path)
     disk = os.statvfs(directory)
-    refusal = check_disk_space(directory, needed, disk.f_bavail * disk.f_frsize)
+    free = disk.f_bavail * disk.f_frsize
+    refusal = check_disk_space(directory, needed + margin, free)
     if refusal:
+        raise Refused(refusal)
+    refusal = check_temporary_file(directory, needed, free)
+    if refusal and database_size_beside(directory, running_members()) is not None:
         raise Refused(refusal)

@@ -36,13 +36,17 @@ class Identity(t.NamedTuple):
 NO_IDENTITY = Identity("", str)
 
 
-def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[str], **fields: str) -> Snapshot:
+def store_encrypted(
+    snapshot: Snapshot, directory: str, recipients: t.Sequence[str], is_temporary: bool = False, **fields: str
+) -> Snapshot:
     """Adds an encrypted copy of a verified snapshot to a backup directory, with further `fields` in its record.
 
     Returns the copy, which has the name of the plain file if that is a stored backup. Raises Refused and OSError.
     """
     name = parse_backup_name(os.path.basename(snapshot.path)) or name_backup(snapshot, directory)
-    with staging_file(directory, snapshot.size) as path, ThreadPoolExecutor(1) as worker:
+    with staging_file(directory, snapshot.size, keeps_reserve=not is_temporary) as path, ThreadPoolExecutor(
+        1
+    ) as worker:
         encrypting = worker.submit(_encrypt, snapshot.path, path, recipients)
         content = read_database_file(snapshot.path)
         details = {

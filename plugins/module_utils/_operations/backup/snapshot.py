@@ -29,7 +29,9 @@ from ..host import git_ignore
 from ..host.atomic import rename
 from .disk_space import require_disk_space
 from .download import Download, Target, download
+from .room import require_backup_space
 from .snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
+from .staging import is_staged
 from .verification import DamagedDatabase, path_error, verify_contents
 
 if t.TYPE_CHECKING:
@@ -55,6 +57,14 @@ class SnapshotResult(t.NamedTuple):
     refusal: Refusal | None = None
 
 
+def require_snapshot_space(path: str, size: int) -> None:
+    """Requires room for a snapshot, which stays on its disk unless it is in transit. Raises Refused, OSError."""
+    if is_staged(path):
+        require_disk_space(path, size)
+    else:
+        require_backup_space(path, size)
+
+
 def take_snapshot(
     pool: EndpointPool,
     path: str,
@@ -62,11 +72,12 @@ def take_snapshot(
     check_mode: bool,
     test: t.Callable[[Snapshot], None] | None = None,
     refuses_v2_keys: bool = False,
+    require_space: t.Callable[[str, int], None] = require_snapshot_space,
 ) -> SnapshotResult:
     """Writes a snapshot to `path`, after `test` has passed. Raises Refused, EtcdError.
 
     An existing file is replaced, but not by a stale snapshot, which is saved beside it. `idle_timeout` is the number
-    of seconds for which a member may send no data.
+    of seconds for which a member may send no data. `require_space` gets the path and the size of the database.
     """
     require_replaceable(path)
     cluster = observe(pool)
@@ -77,7 +88,7 @@ def take_snapshot(
     partial_path = path + PARTIAL_SUFFIX
     try:
         _require_writable(path)
-        require_disk_space(path, max(status.db_size for status in cluster.statuses))
+        require_space(path, max(status.db_size for status in cluster.statuses))
         if check_mode:
             refusal = None if cluster.has_quorum else without_quorum()
             return SnapshotResult(cluster, None, warnings=warnings, refusal=refusal)

@@ -35,7 +35,7 @@ def make_room(staging: str, size: int) -> None:
 
 def require_room(path: str, size: int) -> None:
     """Requires `size` free bytes in the path's directory, plus a reserve for etcd's WAL. Raises Refused and OSError."""
-    require_disk_space(path, size + _RESERVE_BYTES)
+    require_disk_space(path, size, _RESERVE_BYTES)
 
 
 def copy_privately(source: str, target: str, may_link: bool = False) -> None:
@@ -54,13 +54,18 @@ def copy_privately(source: str, target: str, may_link: bool = False) -> None:
     shutil.copyfile(source, target)
 
 
+def is_staged(path: str) -> bool:
+    """Returns whether the path is that of a snapshot in one of Ansible's temporary directories."""
+    directory, name = os.path.split(path)
+    return name == STAGING_NAME and fnmatch(os.path.basename(directory), _ANSIBLE_TMP_DIRS)
+
+
 def discard(staging: str) -> None:
     """Removes the temporary directory that a task has kept for this file, and no other directory. Raises OSError."""
-    directory = os.path.dirname(staging)
-    if os.path.basename(staging) != STAGING_NAME or not fnmatch(os.path.basename(directory), _ANSIBLE_TMP_DIRS):
+    if not is_staged(staging):
         raise OSError("it is not a temporary file of this collection")
     with contextlib.suppress(FileNotFoundError):
-        shutil.rmtree(directory)
+        shutil.rmtree(os.path.dirname(staging))
 
 
 def give_to_owner(path: str, directory: str) -> None:

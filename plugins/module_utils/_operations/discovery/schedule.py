@@ -12,6 +12,8 @@ import typing as t
 from ..._core.backup.snapshots import DEFAULT_HOST_KEEP
 from ..._core.discovery.units import ROLE_HEADER, directives_of
 from ..._core.service.jobs import ARCHIVE, BACKUP, KINDS, MAINTAIN, METRICS
+from ..backup.recorded_retention import read_retentions, set_by_timer
+from ..cluster.exceptions import Refused
 from .host_files import read_text
 
 if t.TYPE_CHECKING:
@@ -63,7 +65,7 @@ def backup_settings(timer_file: str) -> BackupSettings | None:
 
     Its login and its command are omitted. Returns None if the settings are unreadable.
     """
-    config = _read_job_config(timer_file.rpartition(".")[0])
+    config = config_of_timer(timer_file)
     if config is None:
         return None
     try:
@@ -71,12 +73,32 @@ def backup_settings(timer_file: str) -> BackupSettings | None:
             "recipients": [str(key) for key in config.get("recipients", ())],
             "copies_offsite": bool(config.get("offsite_command")),
             "rehearses": bool(config.get("rehearse_with")),
-            "keep": int(config["keep"] or DEFAULT_HOST_KEEP),
+            "keep": _kept_number(config),
             "keep_days": int(config.get("keep_days") or 0),
             "owner": [str(address) for address in config.get("owner", ())],
         }
     except (KeyError, TypeError, ValueError):
         return None
+
+
+def _kept_number(config: t.Mapping[str, t.Any]) -> int | None:
+    """Returns how many backups a job keeps, or None without such a limit. Raises KeyError, TypeError, ValueError."""
+    if config["keep"]:
+        return int(config["keep"])
+    if config.get("keep_days"):
+        return None
+    try:
+        earlier = read_retentions(config["directory"]).get(set_by_timer(config.get("data_dir", "")))
+    except Refused:
+        return None
+    if earlier is None:
+        return DEFAULT_HOST_KEEP
+    return None if earlier.keep is None else max(earlier.keep, DEFAULT_HOST_KEEP)
+
+
+def config_of_timer(timer_file: str) -> dict[str, t.Any] | None:
+    """Returns the settings of the job that a timer starts; None if they are missing or invalid."""
+    return _read_job_config(timer_file.rpartition(".")[0])
 
 
 def _read_directive(path: str, key: str) -> str:

@@ -50,7 +50,7 @@ def test_plain_and_encrypted_backups_expire_without_the_key_and_age_alone_decryp
     encrypted = {"recipients": [first.recipient, second.recipient], "keep": 1, "offsite_command": offsite}
     *older, newest = backups({}, encrypted, encrypted)
     path = Path(newest["snapshot"]["path"])
-    assert sorted(one.name for one in path.parent.iterdir()) == [".gitignore", path.name, f"{path.name}.json"]
+    assert {one.name for one in path.parent.iterdir()} == {".gitignore", ".retention", path.name, f"{path.name}.json"}
     assert [older[1]["removed"], newest["removed"]] == [[one["snapshot"]["path"]] for one in older]
     record = json.loads(Path(f"{path}.json").read_text())
     assert (record["revision"], record["key_count"], record["recipients"]) == (2, 1, encrypted["recipients"])

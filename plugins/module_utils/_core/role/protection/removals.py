@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ...backup.snapshots import DEFAULT_HOST_KEEP
 from ...discovery.units import hardening_of
 from ...records.hosts import BackupSettings
 from ...records.options import Options
@@ -108,9 +107,10 @@ def _lost_recipients(before: t.Sequence[str], after: t.Sequence[str]) -> t.Itera
 
 def _lost_retention(settings: BackupSettings, options: Options) -> t.Iterator[Protection]:
     """Yields each retention limit with which the options keep fewer backups than the installed `settings`."""
-    count = options["backup_keep"] or DEFAULT_HOST_KEEP
-    if count < settings["keep"]:
-        yield Protection(RETENTION, f"the retention of {settings['keep']} scheduled backups; the new limit is {count}")
+    # Without a number, the default applies only to what the installed settings would delete too.
+    count = options["backup_keep"]
+    if count and (settings["keep"] is None or count < settings["keep"]):
+        yield Protection(RETENTION, f"the retention of more than {count} scheduled backups")
     days = options["backup_keep_days"]
     if days and (not settings["keep_days"] or days < settings["keep_days"]):
         yield Protection(RETENTION, f"the retention of scheduled backups that are older than {days} days")

@@ -57,7 +57,7 @@ def test_backup_is_uploaded_as_it_is_without_recipients(tmp_path, back_up):
 def test_only_the_encrypted_copy_is_uploaded_and_only_the_plain_one_stays(tmp_path, back_up):
     name = Path(back_up(recipients=RECIPIENTS)["newest"]["path"]).name
     assert read_tree(tmp_path / "remote") == {f"{name}.age": CIPHERTEXT}
-    assert sorted(read_tree(tmp_path / "local")) == [name, f"{name}.json"]
+    assert sorted(read_tree(tmp_path / "local")) == [".retention", name, f"{name}.json"]
 
 
 @pytest.mark.parametrize("recipients", [[], RECIPIENTS])

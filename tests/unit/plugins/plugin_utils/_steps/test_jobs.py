@@ -100,3 +100,11 @@ def test_an_installation_records_what_it_has_changed(timer, files, change):
     assert play("jobs.install", run.context(**files)).result["changes"] == dict.fromkeys(
         ("backup", "archive", "maintain", "metrics"), change
     )
+
+
+@pytest.mark.parametrize(("name", "schedule"), [("jobs.install", "weekly"), ("jobs.remove", "")])
+def test_the_retention_of_a_backup_timer_is_recorded_before_its_settings_are_lost(name, schedule):
+    step = play(name, installed(Run(backup_schedule=schedule), {**RUNNING, "working": False}).context())
+    label = "member_backups record_timer_retention"
+    assert step.args(label) == {"timer_file": "/etc/systemd/system/etcd-backup.timer"}
+    assert step.labels.index(label) < step.labels.index("host_files" if schedule else "host_cleanup")

@@ -299,6 +299,17 @@ def test_a_plan_shows_what_the_backup_timer_loses_with_or_without_moves(variable
 
 
 @pytest.mark.parametrize(
+    ("installed_number", "number", "is_lost"),
+    [(30, None, False), (30, 10, True), (None, None, False), (None, 10, True)],
+)
+def test_only_a_number_that_is_set_lowers_the_retention(installed_number, number, is_lost):
+    state = with_timers(Run(**{**PROTECTED, "backup_keep": number})).context()
+    timer = state.observed["backups"]
+    timer["settings"] = {**SETTINGS, "keep": installed_number}
+    assert [name for name, _hosts in removed(play("plan.cluster", state))] == ["retention"] * is_lost
+
+
+@pytest.mark.parametrize(
     ("run", "is_shown"),
     [(Run("plan"), True), (Run("migrate_tls"), True), (Run("restart"), False), (upgrading(), False)],
 )

@@ -178,6 +178,19 @@ def test_an_age_limit_also_deletes_the_first_backup_of_a_day():
     assert after_backups(NIGHTS, host_retention(None, 2)) == NIGHTS[-3:]
 
 
+def test_an_age_limit_alone_sets_no_number():
+    assert after_backups(NIGHTS, host_retention(None, 30)) == NIGHTS
+
+
+@pytest.mark.parametrize(
+    ("keep", "earlier", "count"),
+    [(None, [(9, None)], 9), (None, [(2, None)], 7), (None, [(8, None), (None, 8)], 9), (2, [(9, None)], 2)],
+)
+def test_only_the_default_spares_what_earlier_retentions_would_keep(keep, earlier, count):
+    retention = host_retention(keep, None, [host_retention(*limits) for limits in earlier])
+    assert after_backups(NIGHTS, retention) == NIGHTS[-count:]
+
+
 def test_stale_backups_prune_and_displace_nothing():
     times = list(range(10))
     assert after_backups(times[:8], Retention(keep=3), stale=times[3:8]) == times[:8]

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Retention
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import backups
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.recorded_retention import RETENTION_FILE
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
@@ -50,7 +51,7 @@ def names_of(*snapshots):
 def test_oldest_backups_are_deleted_with_their_records(tmp_path, retention, kept):
     stored = [store(tmp_path, age) for age in (1, 3, 5)]
     assert prune(stored[0], retention).removed == [snapshot.path for snapshot in stored[kept:]]
-    assert set(os.listdir(tmp_path)) == names_of(*stored[:kept])
+    assert set(os.listdir(tmp_path)) - {RETENTION_FILE} == names_of(*stored[:kept])
 
 
 def test_check_mode_lists_the_outdated_backups_and_deletes_nothing(tmp_path):
@@ -66,7 +67,7 @@ def test_backups_of_other_clusters_and_files_without_a_record_are_kept(tmp_path)
     shutil.copyfile(SNAPSHOT, tmp_path / "by-hand.db")
     newest = store(tmp_path, 1)
     assert prune(newest, Retention(keep=1)).removed == []
-    assert set(os.listdir(tmp_path)) == {"by-hand.db", *names_of(other, newest)}
+    assert set(os.listdir(tmp_path)) == {"by-hand.db", RETENTION_FILE, *names_of(other, newest)}
 
 
 def test_file_that_differs_from_its_record_is_kept_with_a_warning(tmp_path):
