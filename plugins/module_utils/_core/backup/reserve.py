@@ -14,9 +14,8 @@ from ..state.sizes import size_text
 
 # Files that leave this multiple of their size free take too little from etcd to matter, however small the disk is.
 _SMALL_FILES_FACTOR = 10
-SCHEDULED_STEP = (
-    "Free disk space, set etcd_cluster_backup_keep to a lower number, or move etcd_cluster_backup_host_dir to another "
-    "disk."
+SCHEDULED_STEP = "Free disk space" + Advice(
+    ".", ", set etcd_cluster_backup_keep to a lower number, or move etcd_cluster_backup_host_dir to another disk."
 )
 BACKUP_STEP = "Free disk space or delete old backups, or choose a directory on another disk" + Advice(
     ".", " (etcd_cluster_backup_dir)."

@@ -17,7 +17,7 @@ _FORMAT = StoredFormat(
     "retention record",
     version=1,
     if_newer="The default retention deletes no backup. Upgrade the collection, or delete the file.",
-    if_unreadable="The default retention deletes no backup. Set etcd_cluster_backup_keep, or delete the file.",
+    if_unreadable="The default retention deletes no backup. Set the number of backups to keep, or delete the file.",
 )
 
 

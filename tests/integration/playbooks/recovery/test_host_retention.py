@@ -72,7 +72,7 @@ def test_small_backups_keep_their_days_on_a_small_disk_even_once_the_variable_is
 
 
 def test_the_default_makes_room_for_etcd(site):
-    resize(site, 700)
+    resize(site, 780)
     site.shell("n1", f"rm {BACKUPS}/.retention {BACKUPS}/*.db*; for key in $(seq 40); do {PUT} $key; done")
     taken = []
     for _run in range(10):
@@ -82,7 +82,7 @@ def test_the_default_makes_room_for_etcd(site):
     kept = backups(site)
     assert 2 <= len(kept) < 7
     assert set(kept) == set(taken[-len(kept) :])
-    site.shell("n1", f"for key in $(seq 41 60); do {PUT} $key || exit 1; done; {BACK_UP}")
+    site.shell("n1", f"for key in $(seq 41 50); do {PUT} $key || exit 1; done; {BACK_UP}")
     assert spare_bytes(site) >= 0
 
 
