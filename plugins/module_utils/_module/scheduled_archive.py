@@ -89,13 +89,13 @@ class Archive(Job):
 
     def _make_room(self, size: int) -> None:
         """Deletes old backups for `size` more bytes if the retention allows that, but none that the archive needs."""
-        from .._operations.backup.host_retention import HostRetention, last_rehearsed
+        from .._operations.backup.host_retention import HostRetention
 
+        needed = [backup_file(self.state.base.name), *self.state.pending] if self.state else []
         with lock_directory(self.store.directory):
-            spared = last_rehearsed(self._backup_status() or {})
-            if self.state:
-                spared += map(self.store.path, [backup_file(self.state.base.name), *self.state.pending])
-            HostRetention(self.backup_settings, self.warnings, spared).make_room_for_archive(self.cluster_id, size)
+            status = self._backup_status() or {}
+            retention = HostRetention(self.backup_settings, status, self.warnings, map(self.store.path, needed))
+            retention.make_room_for_archive(self.cluster_id, size)
 
     def _read_state(self) -> State | None:
         """Returns the archive's saved position, or None if it is missing or unusable. Refuses a newer format."""

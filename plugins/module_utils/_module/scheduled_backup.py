@@ -30,7 +30,7 @@ from .._operations.backup.backups import (
 from .._operations.backup.catalog import taken_backups
 from .._operations.backup.disk_space import require_disk_space
 from .._operations.backup.encrypted import store_encrypted
-from .._operations.backup.host_retention import HostRetention, last_rehearsed
+from .._operations.backup.host_retention import HostRetention
 from .._operations.backup.offsite import copy_offsite
 from .._operations.backup.snapshot import take_snapshot
 from .._operations.backup.snapshot_records import list_abandoned, remove_snapshot, snapshot_data
@@ -80,7 +80,7 @@ class Backup(Job):
     def work(self) -> str:
         """Takes a backup, rehearses its restore, copies it off-site and applies retention. Returns the log line."""
         self.settings = {**_DEFAULTS, **self.settings}
-        self.retention = HostRetention(self.settings, self.warnings, spared=last_rehearsed(self.previous))
+        self.retention = HostRetention(self.settings, self.previous, self.warnings)
         self.retention.record()
         snapshot = self._take_snapshot()
         self._rehearse_and_keep(snapshot)

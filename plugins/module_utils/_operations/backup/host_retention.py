@@ -27,25 +27,29 @@ from .snapshot_records import differs_from_record, remove_snapshot
 Reserve = t.Callable[[Space], int]
 
 
-def last_rehearsed(status: t.Mapping[str, t.Any]) -> list[str]:
-    """Returns the last backup that has passed its rehearsal, if the job's status says that a later one has failed."""
-    rehearsed = status.get("rehearsed")
-    return [rehearsed["path"]] if rehearsed and status.get("rehearsal_error") else []
-
-
 class HostRetention:
     """The retention in the settings of a backup job. Its methods raise Refused and OSError.
 
-    Warnings are added to `warnings`. The `spared` backups are never deleted to make room.
+    `status` is that of the job's last run. Warnings are added to `warnings`. The `spared` backups are never deleted to
+    make room, nor is the last one that has passed its rehearsal, if a later one has failed.
     """
 
-    def __init__(self, settings: t.Mapping[str, t.Any], warnings: list[str], spared: t.Iterable[str] = ()) -> None:
+    def __init__(
+        self,
+        settings: t.Mapping[str, t.Any],
+        status: t.Mapping[str, t.Any],
+        warnings: list[str],
+        spared: t.Iterable[str] = (),
+    ) -> None:
         self._directory: str = settings["directory"]
         self._data_dir: str = settings.get("data_dir", "")
         self._wal_dir: str = settings.get("wal_dir", "")
         self._limits = settings.get("keep"), settings.get("keep_days") or None
         self._is_default = self._limits == (None, None)
         self._spared = set(spared)
+        if status.get("rehearsed") and status.get("rehearsal_error"):
+            self._spared.add(status["rehearsed"]["path"])
+        self._previous_path: str = (status.get("newest") or {}).get("path", "")
         self.warnings = warnings
 
     def record(self) -> None:
@@ -86,8 +90,10 @@ class HostRetention:
     def make_room_for_archive(self, cluster_id: str, size: int) -> None:
         """Frees the WAL archive's reserve and `size` further bytes, if that is possible."""
         space = self._space(0)
-        if space is not None:
-            self._free(reserve.archive_reserve, space._replace(free=space.free - size), self._newest(cluster_id))
+        if space is None:
+            return
+        # The next backup needs an older one to displace.
+        self._free(reserve.archive_reserve, space._replace(free=space.free - size), self._newest(cluster_id), least=2)
 
     def _reserve_before(self, space: Space) -> Reserve:
         """Returns the reserve to free before a backup is written. `space` includes that backup."""
@@ -151,5 +157,9 @@ class HostRetention:
         ]
 
     def _increments_of(self, path: str) -> list[str]:
+        """Returns the increments that are deleted with a backup."""
+        # The archive has yet to copy the writes since a new backup from the increments of the previous one.
+        if path == self._previous_path:
+            return []
         names = backups_by_short_name([os.path.basename(path)])
         return [file for name, file in find_increments(self._directory) if name.backup in names]

@@ -293,3 +293,16 @@ def test_the_archive_makes_room_under_the_default_retention(tmp_path, monkeypatc
     host.save("f", exit_code=exit_code)
 
     assert [backup.path for backup in taken_backups(str(host.backups))] == before[: 2 + exit_code]
+
+
+def test_making_room_loses_no_write_that_happens_during_a_backup(tmp_path, monkeypatch):
+    host = ScriptedHost(tmp_path, monkeypatch, keep=1)
+    host.back_up()
+    host.save("c", "de", "f")
+    host.backup_lag = 2
+    size = os.path.getsize(host.newest_backup)
+    with monkeypatch.context() as patch:
+        leave_free(patch, host.backups, 15 * size)
+        backup = host.backups / host.back_up().name
+    host.save("g")
+    assert (len(taken_backups(str(host.backups))), host.replayed(backup)) == (1, "efg")
