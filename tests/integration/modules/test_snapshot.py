@@ -107,7 +107,7 @@ def test_check_mode_says_what_would_happen_and_writes_nothing(cluster: Cluster, 
 
     done = snapshot(cluster, tmp_path / "new.db", keep=1)
     assert (done["removed"], done["diff"]) == (planned["removed"], planned["diff"])
-    assert names_in(tmp_path) == ["new.db", "new.db.json"]
+    assert names_in(tmp_path) == [".retention", "new.db", "new.db.json"]
 
 
 @pytest.mark.etcd(size=1)
@@ -124,7 +124,7 @@ def test_only_our_own_old_snapshots_of_this_cluster_are_removed(cluster: Cluster
     run = snapshot(cluster, tmp_path / "3.db", keep=1)
     assert sorted(run["removed"]) == [str(tmp_path / name) for name in ("1.db", "2.db", "killed.db.partial")]
     left = [name for name in names_in(tmp_path) if not name.endswith(".json")]
-    assert left == ["3.db", "bare.db", "film.partial", "foreign.db"]
+    assert left == [".retention", "3.db", "bare.db", "film.partial", "foreign.db"]
 
 
 @pytest.mark.etcd(size=1)

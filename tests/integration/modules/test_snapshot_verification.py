@@ -180,7 +180,7 @@ def test_damaged_members_survive_a_backup_and_never_replace_a_good_one(cluster, 
 
     zero_sector_of_a_leaf(leader)
     assert snapshot(cluster, tmp_path / "next.db", keep=1).refusal == "snapshot_damaged"
-    assert sorted(os.listdir(tmp_path)) == ["good.db", "good.db.json"]
+    assert sorted(os.listdir(tmp_path)) == [".retention", "good.db", "good.db.json"]
     assert verify(tmp_path / "good.db")["snapshot"] == run["snapshot"]
     assert all(member.status() for member in cluster.members)
 
