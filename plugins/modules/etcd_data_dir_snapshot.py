@@ -50,13 +50,15 @@ options:
     description:
       - Path to the snapshot file on the host. The parent directory must exist and have as much free disk space as the
         temporary copy needs.
-      - An existing snapshot is verified and left unchanged.
+      - An existing snapshot is verified, and left unchanged if its C(.json) metadata file shows that it was made from
+        the data that is now in O(data_dir). Any other snapshot is renamed to RV(set_aside) once the new one is
+        complete. That includes one from before the member was last started.
     type: path
     required: true
   force:
     description:
       - Whether to create a new snapshot even if O(dest) exists. The file is only replaced when the new snapshot is
-        complete.
+        complete, and is not set aside.
     type: bool
     default: false
   database_only:
@@ -78,8 +80,8 @@ options:
     version_added: 1.0.0
   rehearse_with:
     description:
-      - Path of an etcd binary. A new snapshot is only saved after a temporary etcd has started from it and served a
-        read. This needs disk space for a second copy of the database in O(data_dir).
+      - Path of an etcd binary. A new or existing snapshot only counts after a temporary etcd has started from it and
+        served a read. This needs disk space for a second copy of the database in O(data_dir).
       - With this option the member may still be running, so that you can test its data before you stop it. Its database
         must not change during the copy, which is the case without a quorum.
     type: path
@@ -127,8 +129,14 @@ snapshot:
     authentication: false
     taken_at: "2026-12-18T02:00:00Z"
     is_stale: true
+set_aside:
+  description: The new path of the snapshot that was at O(dest), or would be in check mode. Its metadata file moves too.
+  type: str
+  returned: when O(dest) was not made from the data in O(data_dir)
+  sample: /var/backups/etcd/survivor.db.replaced-5f70bf18
+  version_added: 1.1.0
 diff:
-  description: The path of the snapshot, before and after.
+  description: The paths of the snapshots, before and after.
   type: dict
   returned: success
   sample: {before: "", after: "/var/backups/etcd/survivor.db\n"}

@@ -42,14 +42,17 @@ options:
   dest:
     description:
       - Path to the snapshot file on the host that runs the module. The parent directory must exist.
-      - An existing snapshot is verified and left unchanged. To take a new snapshot on every run, use a unique path, for
-        example with a timestamp, or set O(force=true).
+      - An existing snapshot of this cluster is verified and left unchanged, however old it is. To take a new snapshot
+        on every run, use a unique path, for example with a timestamp, or set O(force=true).
+      - A snapshot of another cluster is renamed to RV(set_aside) once the new one is complete. That includes one from
+        before the cluster was restored or rebuilt. A rebuilt cluster has the old IDs, so with a quorum the module also
+        compares the revision and a sample of the writes.
       - The module fails if the existing file is not a complete snapshot, or with O(state=present) if it is stale.
     type: path
     required: true
   state:
     description:
-      - V(present) takes a snapshot if O(dest) does not exist.
+      - V(present) takes a snapshot unless O(dest) is one of this cluster. The cluster must respond in either case.
       - V(verified) reads and verifies an existing snapshot in full, without contacting etcd. A gzip, zip or tar file is
         unpacked to a temporary directory, and RV(snapshot) describes the snapshot in it. O(max_size) and
         O(skip_hash_check) only apply to this state.
@@ -61,7 +64,7 @@ options:
   force:
     description:
       - Whether to take a new snapshot even if O(dest) exists. The file is only replaced when the new snapshot is
-        complete.
+        complete, and is not set aside.
     type: bool
     default: false
   keep:
@@ -262,6 +265,12 @@ removed:
   elements: str
   returned: success
   sample: [/var/backups/etcd/2026-12-11T020000Z.db]
+set_aside:
+  description: The new path of the snapshot that was at O(dest), or would be in check mode. Its metadata file moves too.
+  type: str
+  returned: when O(dest) was a snapshot of another cluster
+  sample: /var/backups/etcd/latest.db.replaced-5f70bf18
+  version_added: 1.1.0
 seconds:
   description: The duration of the transfer in seconds. V(null) if no snapshot was taken.
   type: float

@@ -25,6 +25,11 @@ def read_at_revision(key: bytes, revision: int) -> Fields:
     return {"success": [{"request_range": {"key": key, "revision": revision, "keys_only": True}}]}
 
 
+def read_version(key: bytes, revision: int) -> Fields:
+    """Returns a transaction that reads a key at a revision, with its value."""
+    return {"success": [{"request_range": {"key": key, "revision": revision}}]}
+
+
 def list_keys(start: bytes, revision: int, limit: int) -> Fields:
     """Returns a transaction that reads up to `limit` keys from `start` on at a revision, without their values."""
     read = {"key": start, "range_end": b"\0", "revision": revision, "limit": limit, "keys_only": True}

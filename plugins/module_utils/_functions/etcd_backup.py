@@ -76,7 +76,8 @@ def stage_backup(
             wait_timeout=wait_timeout,
             check_mode=check_mode,
         )
-        result = {**saved, "rehearsed": bool(rehearse_with) and not check_mode, "damaged_members": []}
+        rehearsed = bool(rehearse_with) and not check_mode
+        result = t.cast(StagedBackup, {**saved, "rehearsed": rehearsed, "damaged_members": []})
     else:
         result = _stage_download(staging, connection, rehearse_with, stall_timeout, accept, check_mode)
     if not check_mode:

@@ -8,13 +8,14 @@ from __future__ import annotations
 import os
 import typing as t
 
+from .._operations.backup.set_aside import SetAside
 from .._operations.backup.snapshot_records import record_warnings, snapshot_data
 from .._operations.backup.verification import read_snapshot
 from .._operations.restore.data_dir_snapshot import StoppedMember, save_stopped_member
 from .results import Outcome, Result
 
 
-class SavedSnapshot(Outcome):
+class SavedSnapshot(Outcome, SetAside):
     # None if check mode has taken none.
     snapshot: Result | None
 
@@ -32,20 +33,22 @@ def provide_snapshot(
     wait_timeout: float = 600.0,
     check_mode: bool = False,
 ) -> SavedSnapshot:
-    """Saves a snapshot of `data_dir` at `dest`, or verifies the file that is there. Raises Refused, EtcdError."""
+    """Saves a snapshot of `data_dir` at `dest`, unless the file there is one. Raises Refused, EtcdError."""
     path = os.path.abspath(dest)
     exists = os.path.lexists(path)
-    needs_snapshot = force or not exists
-    if needs_snapshot:
-        member = StoppedMember(data_dir, wal_dir, program, database_only, accept)
-        snapshot, warnings = save_stopped_member(member, path, wait_timeout, check_mode, rehearse_with)
-    else:
-        snapshot = read_snapshot(path)
-        warnings = []
-    before = f"{path}\n" if exists else ""
-    return {
-        "changed": needs_snapshot,
-        "snapshot": snapshot_data(snapshot) if snapshot else None,
-        "diff": {"before": before, "after": f"{path}\n"},
-        "warnings": [*warnings, *record_warnings(snapshot or path)],
+    existing = read_snapshot(path) if exists and not force else None
+    member = StoppedMember(data_dir, wal_dir, program, database_only, accept)
+    saved = save_stopped_member(member, path, wait_timeout, check_mode, rehearse_with, existing)
+    result: SavedSnapshot = {
+        "changed": saved.is_new,
+        "snapshot": snapshot_data(saved.snapshot) if saved.snapshot else None,
+        "diff": {
+            "before": f"{path}\n" if exists else "",
+            "after": "".join(f"{file}\n" for file in (path, saved.aside) if file),
+        },
+        "warnings": [*saved.warnings, *record_warnings(saved.snapshot or path)],
     }
+    if saved.aside:
+        result["set_aside"] = saved.aside
+        result["warnings"].append(f"{path} was not made from the data now in {data_dir}. It is kept as {saved.aside}.")
+    return result

@@ -6,18 +6,20 @@
 from __future__ import annotations
 
 import contextlib
-import functools
 import os
 import typing as t
 
+from .._client.errors import EtcdError
 from .._core.backup.snapshot_refusals import without_quorum
 from .._core.backup.snapshots import Retention, Snapshot
 from .._core.refusals.refusal import V2_KEYS, Refusal
 from .._core.state.model import hex_id
 from .._operations.backup.backups import remove_outdated
+from .._operations.backup.set_aside import SetAside, aside_path, setting_aside
 from .._operations.backup.snapshot import SnapshotResult, take_snapshot
 from .._operations.backup.snapshot_input import open_snapshot
-from .._operations.backup.snapshot_records import record_warnings, snapshot_data
+from .._operations.backup.snapshot_records import PARTIAL_SUFFIX, record_warnings, snapshot_data
+from .._operations.backup.snapshot_source import is_of_cluster
 from .._operations.backup.verification import path_error, read_snapshot
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
@@ -32,7 +34,7 @@ if t.TYPE_CHECKING:
     from .results import Result
 
 
-class ProvidedSnapshot(Outcome):
+class ProvidedSnapshot(Outcome, SetAside):
     """The fields that the role reads as BackupData, except that check mode may have no snapshot to describe."""
 
     snapshot: Result | None
@@ -59,23 +61,24 @@ def provide_snapshot(
     accept: t.Sequence[str] = (),
     check_mode: bool = False,
 ) -> ProvidedSnapshot:
-    """Takes a snapshot or verifies the existing one, then deletes outdated snapshots.
+    """Takes a snapshot, or verifies the existing one if it is of this cluster. Then deletes outdated snapshots.
 
     Raises Refused, EtcdError, InvalidEndpoint.
     """
     path = os.path.abspath(dest)
     existed = os.path.lexists(path)
     rehearsed = bool(rehearse_with) and not check_mode
-    if state == "present" and (force or not existed):
-        download = _download_snapshot(connection, path, rehearse_with, stall_timeout, accept, check_mode)
+    refuses_v2_keys = V2_KEYS not in accept
+    existing = read_snapshot(path) if state == "present" and existed and not force else None
+    aside = aside_path(existing) if existing and not _is_of_cluster(existing, connection) else None
+    if state == "present" and (aside or not existing):
+        with EndpointPool(connection_of(connection)) as pool, _replacing(path, aside, rehearse_with) as prepare:
+            download = take_snapshot(pool, path, stall_timeout, check_mode, prepare, refuses_v2_keys)
         warnings = [*download.warnings, *record_warnings(download.snapshot or path)]
-        found = _Found(download.snapshot, download.refusal, warnings, download)
+        found = _Found(download.snapshot, download.refusal, warnings, download, None if download.refusal else aside)
     else:
         with contextlib.ExitStack() as stack:
-            if state == "verified":
-                snapshot = stack.enter_context(open_snapshot(path, None, max_size, skip_hash_check))
-            else:
-                snapshot = read_snapshot(path)
+            snapshot = existing or stack.enter_context(open_snapshot(path, None, max_size, skip_hash_check))
             if rehearsed:
                 rehearse(snapshot, rehearse_with)
             # Repeating a task that has failed with a stale snapshot must not make it pass.
@@ -86,25 +89,61 @@ def provide_snapshot(
     return _finish(path, existed, found, Retention(keep, keep_days), rehearsed, check_mode)
 
 
+def _is_of_cluster(existing: Snapshot, connection: ConnectionOptions) -> bool:
+    """Returns whether an existing snapshot is of the requested cluster. Raises Refused, EtcdError, InvalidEndpoint."""
+    try:
+        with EndpointPool(connection_of(connection)) as pool:
+            return is_of_cluster(existing, pool)
+    except OSError as error:
+        raise path_error(existing.path, error) from error
+    except EtcdError as error:
+        error.message = f"cannot tell whether {existing.path} is a snapshot of this cluster: {error.message}"
+        raise
+
+
+@contextlib.contextmanager
+def _replacing(path: str, aside: str | None, rehearse_with: str) -> t.Iterator[t.Callable[[Snapshot], None]]:
+    """Yields the function to call before a complete snapshot takes the place of the file at `path`.
+
+    That file may be the last good backup. So it is set aside only after the rehearsal, and returns if the block fails.
+    """
+    with contextlib.ExitStack() as stack:
+
+        def prepare(snapshot: Snapshot) -> None:
+            if rehearse_with:
+                rehearse(snapshot, rehearse_with)
+            if not snapshot.is_stale:
+                stack.enter_context(setting_aside(path, aside))
+
+        yield prepare
+
+
 class _Found(t.NamedTuple):
-    """A new or existing snapshot. `refusal` says why it is stale, and `download` is None for an existing one."""
+    """A new or existing snapshot. `refusal` says why it is stale, and `download` is None for an existing one.
+
+    `aside` is the new path of another cluster's snapshot that it has replaced.
+    """
 
     snapshot: Snapshot | None
     refusal: Refusal | None
     warnings: list[str]
     download: SnapshotResult | None = None
+    aside: str | None = None
 
 
 def _finish(
     path: str, existed: bool, found: _Found, retention: Retention, rehearsed: bool, check_mode: bool
 ) -> ProvidedSnapshot:
     """Deletes outdated snapshots and returns the result. A stale snapshot is a failure, and deletes none."""
-    snapshot, refusal, warnings, download = found
+    snapshot, refusal, warnings, download, aside = found
     saved_path = snapshot.path if snapshot and download else path
     cluster_id, revision = _cluster_id_and_revision(snapshot, download)
-    removed, retention_warnings = remove_outdated(
-        path, cluster_id, revision, Retention() if refusal else retention, check_mode
+    # In check mode, the file at `path` is still the other cluster's, and must not stand for the new snapshot.
+    newest = path + PARTIAL_SUFFIX if aside and check_mode else path
+    outdated, retention_warnings = remove_outdated(
+        newest, cluster_id, revision, Retention() if refusal else retention, check_mode
     )
+    removed = [file for file in outdated if file not in (path, newest)]
     paths_before = [path, *removed] if existed else removed
     if saved_path != path:
         warnings = [*warnings, f"{path} is unchanged. The stale snapshot was saved as {saved_path}."]
@@ -117,9 +156,12 @@ def _finish(
         "removed": removed,
         "seconds": seconds,
         "bytes_per_second": bytes_per_second,
-        "diff": {"before": _sorted_lines(paths_before), "after": _sorted_lines({path, saved_path})},
+        "diff": {"before": _sorted_lines(paths_before), "after": _sorted_lines({path, saved_path, aside or path})},
         "warnings": [*warnings, *retention_warnings],
     }
+    if aside:
+        result["set_aside"] = aside
+        result["warnings"].append(f"{path} was a snapshot of another cluster. It is kept as {aside}.")
     if refusal:
         return {**result, **failure_result(Refused(refusal)), "failed": True}
     return result
@@ -131,21 +173,6 @@ def _flush_existing(path: str) -> None:
         flush(path)
     except OSError as error:
         raise path_error(path, error) from error
-
-
-def _download_snapshot(
-    connection: ConnectionOptions,
-    path: str,
-    rehearse_with: str,
-    stall_timeout: float,
-    accept: t.Sequence[str],
-    check_mode: bool,
-) -> SnapshotResult:
-    """Saves a snapshot of the cluster at `path`, and rehearses its restore if `rehearse_with` is set."""
-    with EndpointPool(connection_of(connection)) as pool:
-        # The file at `path` may be the last good backup, so it is replaced only after the rehearsal.
-        test = functools.partial(rehearse, binary=rehearse_with) if rehearse_with else None
-        return take_snapshot(pool, path, stall_timeout, check_mode, test, refuses_v2_keys=V2_KEYS not in accept)
 
 
 def _cluster_id_and_revision(

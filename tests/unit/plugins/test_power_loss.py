@@ -409,16 +409,19 @@ def test_snapshot_that_is_moved_to_another_directory(disk):
         write_tree(disk.root, {candidate: b"snapshot"})
 
 
-def test_snapshot_that_exists_already(disk):
+def test_snapshot_that_exists_already(disk, monkeypatch):
+    serve_snapshots(monkeypatch)
     with disk.loses_nothing():
         write_tree(disk.root, EXISTING)
         assert not run_task("etcd_snapshot", dest=disk.root / "etcd.db", endpoints=ENDPOINTS).changed
 
 
+@pytest.mark.parametrize("existing", [{}, EXISTING], ids=["new", "set aside"])
 @pytest.mark.parametrize("is_copied", [False, True])
-def test_snapshot_of_a_stopped_member(disk, monkeypatch, is_copied):
+def test_snapshot_of_a_stopped_member(disk, monkeypatch, is_copied, existing):
     stopped_member(monkeypatch, disk.root)
     (disk.root / "backups").mkdir()
+    write_tree(disk.root / "backups", existing)
     if is_copied:
         cross_file_systems(monkeypatch, "rename", "snap/db")
     with disk.loses_nothing():

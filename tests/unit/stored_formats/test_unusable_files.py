@@ -92,11 +92,9 @@ def test_unknown_fields_are_ignored(snapshot, record):
 
 
 @both_codes
-@pytest.mark.parametrize("module", ["etcd_snapshot", "etcd_data_dir_snapshot"])
-def test_existing_snapshot_is_verified_with_a_warning(snapshot, record, tmp_path, connections, module, code):
+def test_existing_snapshot_is_verified_with_a_warning(snapshot, record, code):
     spoil(record, code)
-    source = ENDPOINTS if module == "etcd_snapshot" else {"data_dir": str(tmp_path)}
-    run = run_main(module, {"dest": str(snapshot), **source})
+    run = run_main("etcd_snapshot", {"dest": str(snapshot), "state": "verified"})
     assert (run.changed, run["snapshot"]["revision"], run["snapshot"]["cluster_id"]) == (False, 4, None)
     assert_reported(run.warnings, code, record)
 
@@ -111,12 +109,13 @@ def test_snapshot_is_restored_with_a_warning(snapshot, record, tmp_path, code):
     assert_reported(run.warnings, code, record)
 
 
+@pytest.mark.parametrize("force", [False, True])
 @pytest.mark.parametrize("check_mode", [False, True])
 @pytest.mark.parametrize("module", ["etcd_snapshot", "etcd_data_dir_snapshot"])
-def test_force_does_not_replace_a_newer_record(snapshot, record, tmp_path, connections, module, check_mode):
+def test_a_newer_record_is_never_replaced(snapshot, record, tmp_path, connections, module, check_mode, force):
     before = spoil(record, NEWER), snapshot.stat().st_ino
     source = ENDPOINTS if module == "etcd_snapshot" else {"data_dir": str(tmp_path)}
-    assert run_main(module, {"dest": str(snapshot), "force": True, **source}, check_mode).refusal == NEWER
+    assert run_main(module, {"dest": str(snapshot), "force": force, **source}, check_mode).refusal == NEWER
     assert (record.read_bytes(), snapshot.stat().st_ino) == before
 
 

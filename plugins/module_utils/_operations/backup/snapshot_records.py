@@ -42,7 +42,8 @@ class Record(t.NamedTuple):
     """The stored metadata that identifies a snapshot or cannot be read from it.
 
     An encrypted backup also has its `recipients`, `raft_index`, `key_count` and `origin`, and a saved history its
-    `key_digest`. One that is the result of a point-in-time restore has `replay`.
+    `key_digest`. One that is the result of a point-in-time restore has `replay`, and one of a data directory has
+    `source_digest`.
     """
 
     sha256: str
@@ -60,6 +61,7 @@ class Record(t.NamedTuple):
     is_stale: bool | None = None
     origin: str | None = None
     key_digest: str | None = None
+    source_digest: str | None = None
 
     def apply_to(self, snapshot: Snapshot) -> Snapshot:
         """Returns the snapshot with this record's metadata, or unchanged if their checksums differ."""
@@ -169,6 +171,7 @@ def _parse_record(fields: Fields) -> Record:
         is_stale=_optional_field(fields, "is_stale", bool),
         origin=_optional_field(fields, "origin", str),
         key_digest=_optional_field(fields, "key_digest", str),
+        source_digest=_optional_field(fields, "source_digest", str),
     )
     if record.taken_at is not None:
         parse_time(record.taken_at)  # Raises ValueError if retention could not use it.

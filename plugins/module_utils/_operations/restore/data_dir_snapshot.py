@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import hashlib
 import os
 import shutil
 import time
@@ -30,16 +31,20 @@ from ..._core.state.versions import may_have_v2_keys
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_content import DatabaseContent
 from ..._formats.raft.bootstrap_files import InitialMember, NewCluster
+from ..._formats.raft.continuation import EntryReader
+from ..._formats.wire_format import Fields
 from ..backup.disk_space import require_disk_space
+from ..backup.set_aside import aside_path, setting_aside
 from ..backup.snapshot import partial_file
 from ..backup.snapshot_input import append_checksum
-from ..backup.snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
+from ..backup.snapshot_records import PARTIAL_SUFFIX, read_record, require_replaceable, time_text, write_record
 from ..backup.verification import path_error, verify_contents
 from ..cluster.exceptions import Refused
 from ..data.database_file import database_path, etcd_locked_out, read_database
-from ..data.raft_files import Unreadable
+from ..data.raft_files import Unreadable, read_entries
 from ..data.replay import read_with_replay
-from ..host.atomic import remove_tree, rename
+from ..host.atomic import flush, remove_tree, rename
+from ..host.digest import file_digest
 from ..host.throwaway import UNREACHABLE_URL
 from .compaction import compact_database
 from .data_dir_copy import assign_cluster, copy_database, copy_entries, max_copy_size, set_last_entry
@@ -63,11 +68,12 @@ class StoppedMember(t.NamedTuple):
 
 
 class _Source(t.NamedTuple):
-    """The content of a member's data directory, and the part of it that etcd can replay."""
+    """The content of a member's data directory, and the part of it that etcd can replay. A copy has a `digest`."""
 
     found: DataDirectory
     replay: Replay
     v2_keys: V2Keys
+    digest: str = ""
 
     @property
     def local_member(self) -> Member | None:
@@ -95,36 +101,100 @@ class _Source(t.NamedTuple):
         return [*warnings, *unknown_warnings(self.v2_keys)]
 
 
-def save_stopped_member(
-    member: StoppedMember, path: str, seconds: float, check: bool = False, rehearse_with: str | None = None
-) -> tuple[Snapshot | None, list[str]]:
-    """Writes a snapshot of a stopped member's data to `path`, replacing any existing file.
+class Saved(t.NamedTuple):
+    """The snapshot of a data directory, and warnings about lost writes. A new one is None in check mode.
 
-    Returns the snapshot and warnings about lost writes. With `check`, changes nothing, and the snapshot is None.
-    `seconds` limits each run of etcd on the copy. With the etcd binary `rehearse_with`, the snapshot must pass a trial
-    restore, and the member may still be running. Raises Refused and EtcdError.
+    `aside` is the new path of the snapshot that it has replaced.
+    """
+
+    snapshot: Snapshot | None
+    warnings: list[str]
+    is_new: bool = True
+    aside: str | None = None
+
+
+def save_stopped_member(
+    member: StoppedMember,
+    path: str,
+    seconds: float,
+    check: bool = False,
+    rehearse_with: str | None = None,
+    existing: Snapshot | None = None,
+) -> Saved:
+    """Writes a snapshot of a stopped member's data to `path`. With `check`, changes nothing.
+
+    The `existing` snapshot at that path stays if it was made from the same data, and is otherwise set aside. Without
+    it, any file is replaced. `seconds` limits each run of etcd on the copy. With the etcd binary `rehearse_with`, the
+    snapshot must pass a trial restore, and the member may still be running. Raises Refused and EtcdError.
     """
     require_replaceable(path)
     work = os.path.join(member.data_dir, _WORK_DIRECTORY)
     copy = os.path.join(work, "data")
+    may_be_running = bool(rehearse_with)
+    aside = aside_path(existing) if existing else None
     try:
+        if existing:
+            source = _require_source(member, may_be_running)
+            if _was_made_from(existing, _digest(member, source)):
+                warnings = [*source.warnings, *_check_revision(member, source, existing)]
+                return _keep(existing, warnings, rehearse_with, work, check)
         if check:
-            return None, _require_source(member, path, may_be_running=bool(rehearse_with)).warnings
-        source, warnings = _copy_and_replay(member, path, copy, may_be_running=bool(rehearse_with), seconds=seconds)
+            return Saved(None, _require_copyable(member, path, may_be_running).warnings, aside=aside)
+        source, warnings = _copy_and_replay(member, path, copy, may_be_running, seconds)
         snapshot = _convert_to_snapshot(database_path(copy), source)
         warnings += _check_revision(member, source, snapshot)
+        # With `database_only`, etcd may have failed again as it did for the existing snapshot.
+        if existing and _was_made_from(existing, source.digest):
+            return _keep(existing, warnings, rehearse_with, work, check)
         if rehearse_with:
             rehearse(snapshot, rehearse_with, work)
         snapshot = snapshot._replace(path=path)
-        write_record(snapshot)
-        move_file(database_path(copy), path)
-        return snapshot, warnings
+        with setting_aside(path, aside):
+            write_record(snapshot, source_digest=source.digest)
+            move_file(database_path(copy), path)
+        return Saved(snapshot, warnings, aside=aside)
     except OSError as error:
         raise path_error(path, error) from error
     finally:
         if not check:
             with contextlib.suppress(OSError):
                 remove_tree(work)
+
+
+def _digest(member: StoppedMember, source: _Source) -> str:
+    """Returns a SHA-256 of what a snapshot is made from: the IDs, the database, and the WAL entries to replay.
+
+    Indexes and terms would not do, because a cluster that was created again can have the same ones. Raises OSError.
+    """
+    replay = source.replay
+    database = file_digest(replay.database) if replay.database else ""
+    digest = hashlib.sha256(f"{source.found.cluster_id} {source.found.member_id} {database}".encode())
+
+    def add(entry: Fields) -> None:
+        if entry["Index"] <= replay.last_index:
+            content = entry.get("Data", b"")
+            digest.update(b" %d %d %d %b" % (entry["Index"], entry.get("Term", 0), len(content), content))
+
+    # With `database_only`, the replay may end at a damaged part of the WAL.
+    with contextlib.suppress(Unreadable):
+        read_entries(member.data_dir, member.wal_dir, replay.start_index, EntryReader(replay.start_index, add))
+    return digest.hexdigest()
+
+
+def _was_made_from(snapshot: Snapshot, digest: str) -> bool:
+    record = read_record(snapshot.path)
+    return record is not None and (record.sha256, record.source_digest) == (snapshot.sha256, digest)
+
+
+def _keep(existing: Snapshot, warnings: list[str], rehearse_with: str | None, work: str, check: bool) -> Saved:
+    """Rehearses an existing snapshot on request, and flushes it, which a killed run may not have done."""
+    if not check:
+        if rehearse_with:
+            remove_tree(work)
+            os.mkdir(work, 0o700)
+            rehearse(existing, rehearse_with, work)
+        flush(existing.path)
+    return Saved(existing, warnings, is_new=False)
 
 
 def _check_revision(member: StoppedMember, source: _Source, snapshot: Snapshot) -> list[str]:
@@ -139,8 +209,8 @@ def _check_revision(member: StoppedMember, source: _Source, snapshot: Snapshot) 
     return [f"Accepted {refusal.code}: {refusal.message}."]
 
 
-def _require_source(member: StoppedMember, path: str, may_be_running: bool) -> _Source:
-    """Reads a member's data directory. Raises Refused if it is in use or unusable, or if a copy would not fit."""
+def _require_source(member: StoppedMember, may_be_running: bool) -> _Source:
+    """Reads a member's data directory. Raises Refused if it is in use or unusable."""
     # Counting the keys verifies every page. etcd can crash or hang on a damaged one.
     directory = read_with_replay(member.data_dir, member.wal_dir, counts_keys=True, always=True)
     if directory.in_use and not may_be_running:
@@ -154,6 +224,12 @@ def _require_source(member: StoppedMember, path: str, may_be_running: bool) -> _
     refusal = check_no_v2_keys(v2_keys)
     if refusal:
         raise Refused(refusal)
+    return source
+
+
+def _require_copyable(member: StoppedMember, path: str, may_be_running: bool) -> _Source:
+    """Reads a member's data directory. Raises Refused if it is in use or unusable, or if a copy would not fit."""
+    source = _require_source(member, may_be_running)
     for destination in (os.path.join(member.data_dir, _WORK_DIRECTORY), path):
         require_disk_space(destination, max_copy_size(source.replay))
     return source
@@ -168,7 +244,7 @@ def _copy_and_replay(
     """
 
     def inspect() -> _Source:
-        return _require_source(member, path, may_be_running)
+        return _require_copyable(member, path, may_be_running)
 
     source, needs_etcd = _copy_consistently(member, copy, inspect)
     if not needs_etcd:
@@ -216,6 +292,7 @@ def _copy_consistently(member: StoppedMember, copy: str, inspect: t.Callable[[],
         with etcd_locked_out(member.data_dir), contextlib.suppress(InvalidDatabase, Unreadable):
             before = read_database(member.data_dir)
             source = inspect()
+            source = source._replace(digest=_digest(member, source))
             replay = source.replay
             os.mkdir(work, 0o700)
             copy_database(replay.database, copy)

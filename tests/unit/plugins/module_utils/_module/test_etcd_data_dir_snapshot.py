@@ -5,6 +5,7 @@
 
 import shutil
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
@@ -13,7 +14,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import data_dir_snapshot
 
 from tests.support.trees import locked, read_tree, write_tree
-from tests.unit.plugins.module_utils._module.host_tasks import BROKEN_ETCD, fake_function, fake_rehearsals, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import (
+    BROKEN_ETCD,
+    fake_function,
+    fake_rehearsals,
+    limit_disk_space,
+    run_task,
+)
 from tests.unit.plugins.module_utils._operations.data.test_offline import CONFIGURATION_CHANGE, FIRST, Disk, removal
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
@@ -57,11 +64,71 @@ def test_separate_wal_is_replayed(tmp_path, replays):
 
 
 @pytest.mark.option("force")
-@pytest.mark.parametrize(("force", "revision"), [(None, 4), (True, REVISION)])
-def test_existing_snapshot_is_replaced_only_with_force(tmp_path, force, revision):
-    write_tree(tmp_path, {"etcd.db": SNAPSHOT.read_bytes()})
-    assert run(tmp_path, force=force).changed is bool(force)
-    assert revision_in(tmp_path) == revision
+def test_snapshot_of_the_same_data_is_replaced_only_with_force(tmp_path, monkeypatch, replays):
+    run(tmp_path)
+    assert "set_aside" not in run(tmp_path, force=True).json
+    limit_disk_space(monkeypatch, 0)
+    assert [run(tmp_path, check_mode=check_mode).changed for check_mode in (True, False)] == [False, False]
+    assert len(replays) == 2
+
+
+def another_entry(disk):
+    disk.log.entry(8)
+
+
+def another_last_entry(disk):
+    disk.log.entry(7, b"other")
+
+
+def another_database(disk):
+    disk.database({3: [FIRST]})
+
+
+@pytest.mark.parametrize("change", [another_entry, another_last_entry, another_database])
+def test_snapshot_of_other_data_is_set_aside(tmp_path, change):
+    root = tmp_path / "changing"
+    disk = Disk(root / "data")
+    disk.log.entry(7)
+    disk.read()
+    earlier = run(root)["snapshot"]
+    change(disk)
+    disk.read()
+    before = read_tree(root)
+    planned = run(root, check_mode=True)
+    assert (planned.changed, read_tree(root)) == (True, before)
+    assert run(root)["set_aside"] == planned["set_aside"]
+    kept = read_snapshot(planned["set_aside"])
+    assert (kept.sha256, kept.cluster_id, run(root).changed) == (earlier["sha256"], earlier["cluster_id"], False)
+
+
+@pytest.mark.parametrize("record", [None, b"damaged", Path(f"{SNAPSHOT}.json").read_bytes()], ids=range(3))
+def test_snapshot_of_an_unknown_source_is_set_aside(tmp_path, record):
+    write_tree(tmp_path, {"etcd.db": SNAPSHOT.read_bytes(), **({"etcd.db.json": record} if record else {})})
+    assert Path(run(tmp_path)["set_aside"]).read_bytes() == SNAPSHOT.read_bytes()
+    assert revision_in(tmp_path) == REVISION
+
+
+def test_existing_snapshot_does_not_stand_for_data_that_cannot_be_read(tmp_path):
+    run(tmp_path)
+    shutil.rmtree(tmp_path / "data")
+    before = read_tree(tmp_path)
+    assert (run(tmp_path).refusal, read_tree(tmp_path)) == ("data_damaged", before)
+
+
+def test_snapshot_after_a_failed_replay_counts_only_while_the_replay_fails(tmp_path, monkeypatch):
+    with monkeypatch.context() as patch:
+        fake_function(patch, data_dir_snapshot, "apply_log", EtcdError("server_error", "etcd has exited"))
+        assert [run(tmp_path, database_only=True).changed for _run in range(2)] == [True, False]
+        assert not run(tmp_path).ok
+    assert run(tmp_path, database_only=True)["set_aside"]
+
+
+def test_existing_snapshot_is_rehearsed(tmp_path, monkeypatch):
+    fake_rehearsals(monkeypatch, tmp_path)
+    run(tmp_path)
+    before = read_tree(tmp_path)
+    assert run(tmp_path, rehearse_with=BROKEN_ETCD).refusal == "rehearsal_failed"
+    assert (run(tmp_path, rehearse_with="/opt/etcd").changed, read_tree(tmp_path)) == (False, before)
 
 
 @pytest.mark.parametrize("commit", [6, 7])

@@ -3,12 +3,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """etcd_snapshot, from its options to the files in the directory."""
 
+import errno
 import gzip
 import itertools
+import json
 import os
+from pathlib import Path
 from unittest import mock
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
+from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import KeyValue, TxnResult
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import V2Keys
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import etcd_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import snapshot as snapshots
@@ -25,12 +31,29 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
 )
 from tests.unit.plugins.module_utils._operations.backup.test_retention import store
 from tests.unit.plugins.module_utils._operations.backup.test_snapshot import DATABASE, blobs
-from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedEndpoint
+from tests.unit.plugins.module_utils._operations.scripted_cluster import CLUSTER_ID, ScriptedEndpoint
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
 OLD_REVISION = 4
 LIVE_REVISION = 5
-EXISTING = {"etcd.db": SNAPSHOT.read_bytes()}
+RECORD = json.loads(Path(f"{SNAPSHOT}.json").read_text())
+FOREIGN = {"etcd.db": SNAPSHOT.read_bytes(), "etcd.db.json": json.dumps(RECORD).encode()}
+EXISTING = {**FOREIGN, "etcd.db.json": json.dumps({**RECORD, "cluster_id": f"{CLUSTER_ID:x}"}).encode()}
+ASIDE = f"etcd.db.replaced-{RECORD['sha256'][:8]}"
+
+
+def serve_keys(monkeypatch, keys=(), version=errors.COMPACTED_REVISION, revision=LIVE_REVISION):
+    """Makes the scripted cluster list these keys. `version` answers a read of the history, or is its error code."""
+
+    def txn(_endpoint, request):
+        read = request["success"][0]["request_range"]
+        if not read["revision"]:
+            return TxnResult(True, revision, dict(keys))
+        if isinstance(version, str):
+            raise EtcdError(version, version)
+        return TxnResult(True, revision, version(read["key"], read["revision"]))
+
+    monkeypatch.setattr(ScriptedEndpoint, "txn", txn)
 
 
 def serve_snapshots(monkeypatch, has_quorum=True):
@@ -45,6 +68,7 @@ def serve_snapshots(monkeypatch, has_quorum=True):
     cluster.revision = LIVE_REVISION
     cluster.confirms_lists = has_quorum
     monkeypatch.setattr(ScriptedEndpoint, "snapshot", snapshot)
+    serve_keys(monkeypatch)
     return timeouts
 
 
@@ -117,6 +141,66 @@ def test_existing_snapshot_is_replaced_only_with_force(tmp_path, force, revision
     write_tree(tmp_path, EXISTING)
     assert run(tmp_path, force=force).changed is bool(force)
     assert revision_in(tmp_path) == revision
+
+
+@pytest.mark.parametrize("files", [FOREIGN, {"etcd.db": FOREIGN["etcd.db"]}], ids=["record", "no record"])
+def test_snapshot_of_another_cluster_is_set_aside(tmp_path, files):
+    write_tree(tmp_path, files)
+    older = store(tmp_path, 5).path
+    before = read_tree(tmp_path)
+    planned = run(tmp_path, keep=1, check_mode=True)
+    assert read_tree(tmp_path) == before
+    for result in (planned, run(tmp_path, keep=1)):
+        assert (result.changed, result["set_aside"], result["removed"]) == (True, str(tmp_path / ASIDE), [older])
+    assert read_tree(tmp_path).items() >= {name.replace("etcd.db", ASIDE): files[name] for name in files}.items()
+    assert (revision_in(tmp_path), run(tmp_path, keep=1).changed) == (LIVE_REVISION, False)
+
+
+def test_a_file_that_was_set_aside_is_never_overwritten(tmp_path):
+    write_tree(tmp_path, {**FOREIGN, ASIDE: b"earlier"})
+    assert run(tmp_path)["set_aside"] == str(tmp_path / f"{ASIDE}_2")
+    assert read_tree(tmp_path)[ASIDE] == b"earlier"
+
+
+def test_a_run_that_was_killed_after_moving_the_record_is_finished(tmp_path):
+    write_tree(tmp_path, {"etcd.db": FOREIGN["etcd.db"], f"{ASIDE}.json": FOREIGN["etcd.db.json"]})
+    assert read_snapshot(run(tmp_path)["set_aside"]).cluster_id == RECORD["cluster_id"]
+
+
+def test_snapshot_of_another_cluster_stays_in_place_without_a_good_successor(tmp_path, monkeypatch):
+    write_tree(tmp_path, FOREIGN)
+    assert run(tmp_path, rehearse_with=BROKEN_ETCD).refusal == "rehearsal_failed"
+    with mock.patch.object(snapshots, "rename", side_effect=OSError(errno.EIO, "failed")):
+        assert run(tmp_path).refusal == "path_unusable"
+    assert read_tree(tmp_path) == FOREIGN
+    serve_snapshots(monkeypatch, has_quorum=False)
+    result = run(tmp_path)
+    assert (result.refusal, "set_aside" in result.json) == ("no_quorum", False)
+    assert read_tree(tmp_path).items() >= FOREIGN.items()
+
+
+@pytest.mark.parametrize(
+    ("answers", "counts"),
+    [
+        ({"version": lambda key, revision: {key: KeyValue(b"value", revision)}}, True),
+        ({"keys": {b"k": KeyValue(b"", 5), b"later": KeyValue(b"", 6)}, "revision": 6}, True),
+        ({"version": errors.NO_SPACE}, True),
+        ({"revision": 4}, False),
+        ({"keys": {b"other": KeyValue(b"", 5)}}, False),
+        ({"version": lambda key, revision: {key: KeyValue(b"other", revision)}}, False),
+        ({"version": lambda _key, _revision: {}}, False),
+    ],
+)
+def test_snapshot_with_the_clusters_id_counts_unless_their_writes_differ(tmp_path, monkeypatch, answers, counts):
+    run(tmp_path)
+    serve_keys(monkeypatch, **answers)
+    assert run(tmp_path).changed is not counts
+
+
+def test_existing_snapshot_does_not_count_if_the_comparison_fails(tmp_path, monkeypatch):
+    write_tree(tmp_path, EXISTING)
+    serve_keys(monkeypatch, version=errors.PERMISSION_DENIED)
+    assert (run(tmp_path).error, read_tree(tmp_path)) == ("permission_denied", EXISTING)
 
 
 @pytest.mark.option("state")
