@@ -18,6 +18,7 @@ description:
     C(etcd_cluster_id), C(etcd_has_quorum) and C(etcd_quorum) describe the cluster and are the same on every host.
   - One responding endpoint is enough. If the cluster has lost quorum, the member list is read from a single voting
     member, and the plugin warns that it may be stale.
+  - The plugin fails if the responding endpoints belong to several clusters, or to a cluster with a split brain.
 author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
@@ -137,6 +138,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.inventory
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, environment_warnings
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import (
     InventoryError,
+    ambiguities,
     describe_members,
     inventory_warnings,
     validate_connection,
@@ -250,7 +252,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         key = self.get_cache_key(path)
         endpoints = connection["endpoints"]
         cached = self._cache.get(key) if cache else None
-        if cached and cached["endpoints"] == endpoints:
+        # Earlier releases also cached the response of endpoints that belong to several clusters.
+        if cached and cached["endpoints"] == endpoints and not ambiguities(cached["cluster"]):
             return cached["cluster"]
         cluster = describe_members(connection)
         self._cache[key] = {"endpoints": endpoints, "cluster": cluster}

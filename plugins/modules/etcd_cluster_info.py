@@ -97,7 +97,7 @@ EXAMPLES = r"""
 RETURN = r"""
 healthy:
   description: Whether there is a quorum, the cluster is not split, no alarm is active, and all members are healthy and
-    connected.
+    connected. V(false) if the endpoints belong to several clusters, because the result may describe the wrong one.
   type: bool
   returned: success
   sample: true

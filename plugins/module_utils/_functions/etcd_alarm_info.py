@@ -10,9 +10,11 @@ import typing as t
 from .._core.health.alarms import alarms_text
 from .._core.output.report import cluster_data, member_data, member_status_data, sorted_members
 from .._core.records.cluster import ClusterData, MemberData
+from .._core.refusals.preconditions import check_single_cluster
 from .._core.state.model import Cluster
 from .._core.state.quorum import alarms_of
 from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe
 from .._operations.cluster.unauthenticated import with_metrics
 from .connection import connection_of
@@ -37,7 +39,12 @@ class Alarms(ClusterData):
 def list_alarms(*, connection: ConnectionOptions) -> Alarms:
     """Returns the cluster's alarms and the status of its members. Raises Refused, EtcdError, InvalidEndpoint."""
     with EndpointPool(connection_of(connection)) as pool:
-        return alarm_data(observe_with_quotas(pool))
+        cluster = observe_with_quotas(pool)
+    # The result has no concerns, so it could not say that these are the alarms of the wrong cluster.
+    refusal = check_single_cluster(cluster)
+    if refusal:
+        raise Refused(refusal)
+    return alarm_data(cluster)
 
 
 def observe_with_quotas(pool: EndpointPool) -> Cluster:

@@ -156,7 +156,7 @@ def _cluster_info(cluster: Cluster, problems: t.Sequence[Finding], requested: _R
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
         "has_quorum": cluster.has_quorum,
         **versions_data(cluster),
-        "healthy": is_healthy_cluster(cluster) and not cluster.disconnected_pairs,
+        "healthy": is_healthy_cluster(cluster) and not (cluster.disconnected_pairs or cluster.foreign_cluster_ids),
         "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in all_concerns],
         "findings": [t.cast("FindingData", finding.module_data(context)) for finding in findings],
         # The role reports them itself.

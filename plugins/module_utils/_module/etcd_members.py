@@ -18,15 +18,10 @@ from .._functions.results import Result
 from .._operations.cluster.exceptions import Refused
 from .arguments import CONNECTION, CONNECTION_TOGETHER, connection_options, range_problem
 
+# Concerns that leave it open which cluster is meant. Two clusters with the same ID are reported as a split brain.
+_FAILURE_CODES = ("cluster_id_mismatch", "split_brain")
 # Concerns that make the member list unreliable or its names unstable. Member health is reported in host variables.
-_WARNING_CODES = (
-    "cluster_id_mismatch",
-    "split_brain",
-    "removed_member_answers",
-    "no_quorum",
-    "duplicate_name",
-    "slow_disk",
-)
+_WARNING_CODES = ("removed_member_answers", "no_quorum", "duplicate_name", "slow_disk")
 
 
 class InventoryError(Exception):
@@ -44,11 +39,21 @@ def validate_connection(options: t.Mapping[str, t.Any]) -> Result:
 
 
 def describe_members(options: Result) -> Result:
-    """Returns the result of etcd_cluster_info. Raises InventoryError with the cause and the next step."""
+    """Returns the result of etcd_cluster_info for a single cluster. Raises InventoryError with cause and next step."""
     try:
-        return dict(describe_cluster(connection=connection_options(options), expires_within_days=0))
+        cluster = dict(describe_cluster(connection=connection_options(options), expires_within_days=0))
     except (EtcdError, InvalidEndpoint, Refused) as cause:
         raise InventoryError(wording(failure_result(cause)["msg"], MODULE)) from None
+    problems = ambiguities(cluster)
+    if problems:
+        raise InventoryError(" ".join(problems))
+    return cluster
+
+
+def ambiguities(cluster: Result) -> list[str]:
+    """Returns the reasons why the endpoints do not identify one cluster."""
+    concerns = [concern for concern in cluster["concerns"] if concern["code"] in _FAILURE_CODES]
+    return [f"Refused ({concern['code']}): {concern['message']}" for concern in concerns]
 
 
 def inventory_warnings(cluster: Result) -> list[str]:

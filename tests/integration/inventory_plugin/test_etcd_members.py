@@ -128,6 +128,17 @@ def test_one_endpoint_that_answers_is_enough_and_a_dead_one_does_no_harm(etcd_cl
     assert found.groups["etcd_unhealthy"] == names(dead)
 
 
+@pytest.mark.parametrize(("has_auth", "other_has_auth"), [(False, False), (True, False), (True, True)])
+def test_endpoints_of_two_clusters_fail_and_are_not_cached(file: InventoryFile, has_auth: bool, other_has_auth: bool):
+    cached = {"cache": True, "cache_plugin": "ansible.builtin.jsonfile", "cache_connection": str(file.directory / "c")}
+    with Cluster(2, strict=False, auth=has_auth) as cluster, Cluster(1, auth=other_has_auth) as other:
+        file.write({**cluster.connection, **cached, "endpoints": [*other.live_endpoints, *cluster.live_endpoints]})
+        found = file.list()
+        assert (found.failed, "cluster_id_mismatch" in found.said) == (True, True), found.said
+        other.members[0].kill()
+        assert file.list().groups["etcd"] == names(*cluster.members)
+
+
 # -- constructed -------------------------------------------------------------------------------------------------------
 
 

@@ -220,7 +220,9 @@ def test_an_alarm_is_shown_at_the_member_that_raised_it(cluster: Cluster, kind: 
 def test_endpoints_of_two_clusters_are_a_concern(cluster: Cluster, version: str):
     with Cluster(size=1, version=version) as other:
         run = look_at(cluster, endpoints=cluster.endpoints + other.endpoints)
+        alarms = run_main("etcd_alarm_info", {"endpoints": cluster.endpoints + other.endpoints})
     assert "cluster_id_mismatch" in concerns(run), run.json
+    assert (run["healthy"], alarms.refusal) == (False, "cluster_id_mismatch")
 
 
 @pytest.mark.etcd(size=3, partitionable=True, timing="default", strict=False)

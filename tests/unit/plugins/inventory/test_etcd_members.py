@@ -164,3 +164,13 @@ def test_plain_text_is_written_as_plain_text(text):
 @pytest.mark.parametrize("value", [None, True, 7, 1.5, [], {}])
 def test_other_values_stay_as_they_are(value):
     assert etcd_members._prevent_templating(value) == value
+
+
+@pytest.mark.parametrize(("code", "is_reused"), [("no_quorum", True), ("cluster_id_mismatch", False)])
+def test_a_cached_response_of_several_clusters_is_not_reused(monkeypatch, code, is_reused):
+    cached, connection = {"concerns": [{"code": code, "message": ""}]}, {"endpoints": ["http://127.0.0.1:1"]}
+    plugin = etcd_members.InventoryModule()
+    plugin._cache = {plugin.get_cache_key("path"): {**connection, "cluster": cached}}
+    monkeypatch.setattr(plugin, "get_option", lambda _name: True)
+    monkeypatch.setattr(etcd_members, "describe_members", lambda _connection: {"concerns": []})
+    assert (plugin._load_cluster("path", connection, cache=True) is cached) is is_reused

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_members
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members import (
     InventoryError,
     describe_members,
@@ -85,6 +86,14 @@ def test_an_endpoint_that_cannot_be_one_is_refused_without_repeating_a_password(
     with pytest.raises(InventoryError) as refused:
         describe_members(validate_connection({"endpoints": [endpoint]}))
     assert str(refused.value) == f"{problem} Correct endpoints: they must be client URLs of etcd members."
+
+
+@pytest.mark.parametrize("code", ["cluster_id_mismatch", "split_brain"])
+def test_endpoints_that_do_not_identify_one_cluster_are_refused(monkeypatch, code):
+    cluster = {"concerns": [{"code": code, "message": "Correct them."}]}
+    monkeypatch.setattr(etcd_members, "describe_cluster", lambda **_options: cluster)
+    with pytest.raises(InventoryError, match=code):
+        describe_members(validate_connection({}))
 
 
 def test_only_what_makes_the_list_or_its_names_doubtful_is_a_warning():
