@@ -82,6 +82,7 @@ WRITTEN = {
     "etcd_certificate_check": {},
     "expired_certificates sign": {"signed": []},
     "expired_certificates install": _CHANGED,
+    "host_packages": {"requested": ["kv"], "names": ["kv"], "not_held": [], "locks": {}},
     "increments": {"changed": False, "archive": ARCHIVE},
     "inventory_variables": {"changed": True, "files": ["group_vars/etcd.yml"], "text": ""},
     "member_backups": {"changed": False, "backups": [], "file": None, "problem": ""},

@@ -37,11 +37,12 @@ from .._operations.host.file_facts import (
 )
 from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
+from .._operations.host.packages import installed_packages
 from .._operations.host.programs import binary_version, run_in_task
 from .._operations.host.restart_loop import find_running_service, outlives_start, settled
 from .._operations.host.service import Service, can_sandbox
 from .._operations.host.service_environment import marker_variables, settings_needing_restart
-from .._operations.host.system_facts import has_group, has_user, packages_not_held
+from .._operations.host.system_facts import has_group, has_user
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
 from .host_info_settings import SettingSources, first_start_data, prior_config, read_variables, settings_file_in_use
 from .host_info_storage import describe_data_dir, raft_files_data
@@ -251,7 +252,7 @@ def _system_data(member: _Member, packages: t.Sequence[str]) -> Installed:
     return {
         "user": bool(member.user) and has_user(member.user),
         "group": bool(member.group) and has_group(member.group),
-        "not_held": packages_not_held(run_in_task, packages),
+        "not_held": installed_packages(packages, member.program)["not_held"],
         "python": sys.executable,
     }
 

@@ -5,13 +5,16 @@
 
 from __future__ import annotations
 
+import typing as t
+
+from ...module_utils._core.config.distributions import family_of
 from ...module_utils._core.records.desired import DirectoryData, FileData
 from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.existing.neighbors import package_unit
-from ...module_utils._core.role.install.installation import check_hold, family_of, hold_command
+from ...module_utils._core.role.install.installation import check_held, check_hold
 from ...module_utils._core.role.run.host_prerequisites import check_binary_version, check_disk_space, download_failure
-from ...module_utils._functions import host_files, host_info
+from ...module_utils._functions import host_files, host_info, host_packages
 from .._call import Call
 from .._compat import Data
 from .._step import Step
@@ -42,28 +45,59 @@ def _apt_arguments(step: Step) -> Data:
     return {**wanted, **allowed}
 
 
+def _installed(step: Step) -> host_packages.Packages:
+    """Returns the packages on the host that etcd_cluster_packages and the etcd binary belong to."""
+    run = step.run
+    return step.call(
+        Call(host_packages.describe_packages, packages=run.options["packages"], program=run.desired["binary"])
+    )
+
+
+def _release(
+    step: Step,
+    command: t.Sequence[str],
+    names: t.Sequence[str],
+    installed: host_packages.Packages,
+    changes: bool = True,
+) -> None:
+    """Releases the holds on some of the installed packages."""
+    if command and names:
+        locks = [lock for name in names for lock in installed["locks"].get(name, ())]
+        # The command may fail if there is no hold to release.
+        step.command(*command, *names, *locks, changes=changes, required=False)
+
+
 def hold(step: Step) -> None:
     """Holds etcd's packages at their version if requested: unattended upgrades would restart all members at once."""
-    command = hold_command(step.run)
-    if command:
-        step.require(check_hold(step.run, step.command(*command, required=False)))
+    desired = step.run.desired
+    if not desired["hold_command"]:
+        return
+    installed = _installed(step)
+    if installed["not_held"]:
+        # dnf would add to a lock on another version, and then allow both.
+        _release(step, desired["release_command"], installed["not_held"], installed)
+        result = step.command(*desired["hold_command"], *installed["not_held"], required=False)
+        step.require(check_hold(step.run, result))
+        # dnf exits with 0 even if it has locked nothing.
+        installed = _installed(step)
+    step.require(check_held(step.run, installed["names"], installed["not_held"]))
 
 
 def install(step: Step) -> None:
     """Installs and holds etcd's packages, without letting their scripts start or stop any unit."""
     run = step.run
     manager = _package_manager(step)
-    # Only apt's holds are inspected, so a later run would not notice that another hold has failed.
+    # Install nothing that cannot be held.
     hold_query = family_of(run.options["system"] or {}).hold_query
-    if hold_query and hold_command(run):
+    if hold_query and run.desired["hold_command"]:
         step.require(check_hold(run, step.query(*hold_query, required=False)))
     neighbor = package_unit(run)
     # The package must not start a member with its own settings. The role's unit replaces the mask if it has this name.
     if not neighbor and (run.options["service"] != "etcd" or not run.observed["service"]["known"]):
         step.module("ansible.builtin.systemd_service", {"name": "etcd.service", "masked": True})
-    # The command fails if there is no hold to release.
     if run.desired["release_command"] and run.observed["version"]:
-        step.command(*run.desired["release_command"], required=False)
+        installed = _installed(step)
+        _release(step, run.desired["release_command"], installed["names"], installed)
     if manager == "apt":
         cache = {"update_cache": True, "cache_valid_time": _APT_CACHE_SECONDS}
         with step.environment(**_NO_NEEDRESTART):

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Queries the host's distribution, accounts and packages."""
+"""Queries the host's distribution and accounts."""
 
 from __future__ import annotations
 
@@ -13,13 +13,6 @@ import re
 import typing as t
 
 from ..._formats.bounded import read_bytes
-from .programs import Runner
-
-# Matches the optional version or suite in an apt package specification.
-_VERSION_OR_SUITE = re.compile(r"[=/].*")
-_QUERY = ["dpkg-query", "--show", "--showformat=${Package} ${db:Status-Want} ${db:Status-Status}\\n"]
-_HOLD = "hold"
-_INSTALLED = "installed"
 
 
 def describe_system(paths: t.Sequence[str] = ("/etc/os-release", "/usr/lib/os-release")) -> dict[str, t.Any]:
@@ -64,13 +57,3 @@ def has_group(name: str) -> bool:
     except KeyError:
         return False
     return True
-
-
-def packages_not_held(run: Runner, packages: t.Sequence[str]) -> list[str]:
-    """Returns the given packages that are installed but not on hold; empty without dpkg."""
-    if not packages:
-        return []
-    # dpkg-query fails if a package is unknown, but still lists the others.
-    _code, output, _errors = run([*_QUERY, *(_VERSION_OR_SUITE.sub("", package) for package in packages)])
-    rows = [words for words in map(str.split, output.splitlines()) if len(words) == 3]
-    return sorted({name for name, selection, status in rows if status == _INSTALLED and selection != _HOLD})

@@ -8,9 +8,10 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ...config.distributions import family_of
 from ...discovery.launch import normal_path
 from ...records.desired import InstallationData
-from ...records.discovery import Data, System
+from ...records.discovery import Data
 from ...records.options import HostFacts, Options, Variables
 from ...records.requests import Release
 from ...records.steps import Download
@@ -21,64 +22,7 @@ from ..run.state import Run
 
 # The names in etcd's archives, by the output of `uname -m`.
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "arm64": "arm64", "ppc64le": "ppc64le", "s390x": "s390x"}
-
-
-class PackageTool(t.NamedTuple):
-    """The rpm or dpkg commands that find and remove a package.
-
-    Unlike apt and dnf, they never remove another package. They do not purge, because dpkg would delete the data.
-    """
-
-    owner: tuple[str, ...] = ("rpm", "--query", "--file")
-    test_removal: tuple[str, ...] = ("rpm", "--erase", "--test")
-    remove: tuple[str, ...] = ("rpm", "--erase")
-    # The command that releases a held package, if it is not the family's `release`.
-    unhold: tuple[str, ...] = ()
-
-
-class Family(t.NamedTuple):
-    """A family of Linux distributions: its etcd packages, and the commands that hold and release their version.
-
-    `packages` is empty if the family has no etcd that the role supports. Package names are appended to the commands.
-    """
-
-    packages: tuple[str, ...] = ()
-    hold: tuple[str, ...] = ()
-    release: tuple[str, ...] = ()
-    # A query that fails if the package manager lacks its plugin for holds.
-    hold_query: tuple[str, ...] = ()
-    tool: PackageTool = PackageTool()
-
-
-_DPKG = PackageTool(
-    ("dpkg", "--search"), ("dpkg", "--dry-run", "--remove"), ("dpkg", "--remove"), ("apt-mark", "unhold")
-)
-_VERSIONLOCK = ("dnf", "versionlock")
-_DNF = Family(hold=(*_VERSIONLOCK, "add"), release=(*_VERSIONLOCK, "delete"), hold_query=(*_VERSIONLOCK, "list"))
-# By ID in /etc/os-release. apt needs no release, because the role lets it change held packages.
-_FAMILIES = {
-    "debian": Family(("etcd-server", "etcd-client"), ("apt-mark", "hold"), tool=_DPKG),
-    "fedora": _DNF._replace(packages=("etcd",)),
-    "rhel": _DNF,
-    "centos": _DNF,
-    "ol": _DNF,
-    "amzn": _DNF,
-    "suse": Family(("etcd", "etcdctl"), ("zypper", "addlock"), ("zypper", "removelock")),
-}
-# Earlier releases have etcd 3.3 or older.
-_FIRST_RELEASES = {"debian": 12, "ubuntu": 23}
 _VERSION_OR_SUITE = re.compile(r"[=/<>].*|-[0-9].*")
-
-
-def family_of(system: System) -> Family:
-    """Returns the distribution family of a host, without packages if its release has no supported etcd."""
-    ids = system.get("ids") or [""]
-    family = next((_FAMILIES[name] for name in ids if name in _FAMILIES), Family())
-    major = system.get("version", "").partition(".")[0]
-    is_too_old = major.isdecimal() and int(major) < _FIRST_RELEASES.get(ids[0], 0)
-    if is_too_old:
-        return family._replace(packages=())
-    return family
 
 
 def with_packages(command: t.Sequence[str], packages: t.Iterable[str]) -> list[str]:
@@ -110,7 +54,7 @@ def installation_state(options: Options, target: str, binary: str) -> Installati
     return {
         "packages": packages,
         "hold_command": list(family.hold) if holds_packages else [],
-        "release_command": with_packages(family.release, packages) if holds_packages else [],
+        "release_command": list(family.release) if holds_packages else [],
         "archive_version": target or options["version"],
         "uses_mirror": source == "archive" and not options["archive"],
         # The binary that the unit starts, if the new version is installed in another directory.
@@ -118,21 +62,27 @@ def installation_state(options: Options, target: str, binary: str) -> Installati
     }
 
 
-def hold_command(run: Run) -> list[str]:
-    """Returns the command that holds the etcd packages at their version, or an empty list if they are not held."""
-    return with_packages(run.desired["hold_command"], run.desired["packages"])
-
-
 def check_hold(run: Run, result: t.Mapping[str, t.Any]) -> t.Iterator[Refusal]:
     """Refuses if a command for package holds has failed."""
     if result["rc"]:
-        yield Refusal(
-            BINARY_UNAVAILABLE,
-            f"cannot hold the etcd packages on {run.host}: {result['stderr'] or result['msg']}".rstrip("."),
-            "With dnf, install its versionlock plugin. With apt, wait until no other process holds its lock. "
-            "If unattended upgrades exclude etcd in another way, set "
-            "etcd_cluster_hold_packages to false.",
-        )
+        yield _cannot_hold(run, result["stderr"] or result["msg"])
+
+
+def check_held(run: Run, names: t.Sequence[str], not_held: t.Sequence[str]) -> t.Iterator[Refusal]:
+    """Refuses unless the host has etcd packages, and the package manager lists a hold for each."""
+    if not names:
+        yield _cannot_hold(run, f"no installed package matches etcd_cluster_packages or has {run.desired['binary']}")
+    elif not_held:
+        yield _cannot_hold(run, f"the package manager lists no hold on the installed version of {', '.join(not_held)}")
+
+
+def _cannot_hold(run: Run, cause: str) -> Refusal:
+    return Refusal(
+        BINARY_UNAVAILABLE,
+        f"cannot hold the etcd packages on {run.host}: {cause}".rstrip("."),
+        "With dnf, install its versionlock plugin. With apt, wait until no other process holds its lock. "
+        "If unattended upgrades exclude etcd in another way, set etcd_cluster_hold_packages to false.",
+    )
 
 
 def _release_options(options: Options) -> Release:

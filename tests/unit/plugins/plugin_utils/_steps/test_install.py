@@ -102,11 +102,12 @@ def test_installed_package_must_have_a_working_binary(version, outcome):
     assert play("install.host", run.context(), host_info={"version": version}).outcome == outcome
 
 
-@pytest.mark.parametrize(("unheld", "holds"), [(["etcd-server"], ["apt-mark hold"]), ([], [])])
+@pytest.mark.parametrize(("unheld", "holds"), [(["kv"], ["host_packages", "apt-mark hold", "host_packages"]), ([], [])])
 def test_an_interrupted_installation_is_finished(unheld, holds):
     run = Run()
     run.observed()["system"]["not_held"], run.observed()["access"][STAGING] = unheld, "root:root 0700"
-    assert play("install.host", run.context()).labels == [*holds, "host_cleanup"]
+    step = play("install.host", run.context(), host_packages=[{"not_held": unheld}, {}])
+    assert step.labels == [*holds, "host_cleanup"]
 
 
 def test_new_binaries_are_only_staged_and_the_release_knows_where():

@@ -12,6 +12,9 @@ from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import STAGING, at_move, upgrading
 
 TARGET = {"version": "3.7.3"}
+NOT_HELD = {"not_held": ["kv"]}
+# The answers before and after the hold.
+GETS_HELD = [NOT_HELD, {}]
 
 
 def download(free=2048, damaged="", binaries="usr/bin/etcd", version="3.7.3", **answers):
@@ -57,8 +60,8 @@ def test_without_downloaded_packages_no_binary_is_staged(answers):
 
 @pytest.mark.parametrize(("manager", "module"), [("apt", "apt"), ("dnf", "package")])
 def test_an_installation_starts_no_unit_and_ends_with_a_hold(manager, module):
-    step = play("install.stage_version", install(manager, service="orders").context())
-    mask, installation, hold = step.calls
+    step = play("install.stage_version", install(manager, service="orders").context(), host_packages=GETS_HELD)
+    mask, installation, _before, hold, _after = step.calls
     assert (mask.args["masked"], installation.module, hold.label) == (True, module, "apt-mark hold")
     assert installation.args.get("policy_rc_d") == 101 or installation.environment["SYSTEMD_OFFLINE"] == "1"
     assert installation.environment["NEEDRESTART_SUSPEND"] == "1"
@@ -67,10 +70,12 @@ def test_an_installation_starts_no_unit_and_ends_with_a_hold(manager, module):
 FEDORA = {"architecture": "x86_64", "name": "Fedora 43", "ids": ["fedora"], "version": "43"}
 
 
-def test_a_lock_of_dnf_is_released_first():
-    step = play("install.stage_version", install("dnf", system=FEDORA).context())
-    actions = [call.args.get("argv", [call.module] * 3)[2] for call in step.calls]
-    assert actions == ["list", "delete", "package", "add"]
+def test_the_installed_package_of_a_file_is_released_first_and_then_held():
+    run = install("dnf", system=FEDORA, packages=["/srv/etcd-3.6.16.rpm"])
+    answers = [{"locks": {"kv": ["kv-3.*"]}}, *GETS_HELD]
+    step = play("install.stage_version", run.context(), host_packages=answers)
+    actions = [call.text.removeprefix("dnf versionlock ") for call in step.calls if call.module != "host_packages"]
+    assert actions[1:] == ["delete kv kv-3.*", "package present", "delete kv", "add kv"]
 
 
 @pytest.mark.parametrize(("holds", "outcome"), [(True, "binary_unavailable"), (False, "ok")])
@@ -82,8 +87,14 @@ def test_packages_that_dnf_cannot_hold_are_installed_only_without_a_hold(holds, 
 
 
 def test_a_failed_hold_fails_the_installation():
-    failure = {"apt-mark hold": {"rc": 100, "stderr": "E: Could not get lock"}}
+    failure = {"apt-mark hold": {"rc": 100, "stderr": "E: Could not get lock"}, "host_packages": GETS_HELD}
     assert play("install.stage_version", install("apt").context(), **failure).outcome == "binary_unavailable"
+
+
+@pytest.mark.parametrize("installed", [NOT_HELD, {"names": []}])
+def test_a_hold_that_the_package_manager_does_not_list_fails_the_installation(installed):
+    step = play("install.stage_version", install("dnf", system=FEDORA).context(), host_packages=installed)
+    assert step.outcome == "binary_unavailable"
 
 
 def test_another_instance_keeps_the_unit_of_the_package_as_it_was():

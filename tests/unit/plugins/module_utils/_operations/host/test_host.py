@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Host facts: files, certificates, accounts and packages."""
+"""Host facts: files, certificates and accounts."""
 
 from __future__ import annotations
 
@@ -23,7 +23,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.progr
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.system_facts import (
     has_group,
     has_user,
-    packages_not_held,
 )
 
 NOW = datetime.datetime(2026, 6, 1, tzinfo=datetime.timezone.utc)
@@ -99,34 +98,6 @@ def test_user_and_group_lookup():
     assert has_group("root")
     assert not has_user("nobody-is-called-so")
     assert not has_group("nobody-is-called-so")
-
-
-STATES = {"etcd-server": "install installed", "etcd-client": "hold installed", "etcd-docs": "deinstall config-files"}
-
-
-def dpkg_query(command):
-    """Like dpkg-query, lists the known packages and fails if any is unknown."""
-    asked = command[3:]
-    known = [f"{name} {STATES[name]}\n" for name in asked if name in STATES]
-    return 0 if len(known) == len(asked) else 1, "".join(known), ""
-
-
-@pytest.mark.parametrize(
-    ("packages", "expected"),
-    [
-        ([], []),
-        (["etcd-client"], []),
-        (["etcd-server", "etcd-client"], ["etcd-server"]),
-        (["etcd-server=3.5.16*", "etcd-client=3.5.16*"], ["etcd-server"]),
-        (["etcd-server/trixie", "unknown", "etcd-docs"], ["etcd-server"]),
-    ],
-)
-def test_installed_packages_without_a_hold_are_listed(packages, expected):
-    assert packages_not_held(dpkg_query, packages) == expected
-
-
-def test_without_dpkg_no_package_can_be_held():
-    assert packages_not_held(answering(127, ""), ["etcd"]) == []
 
 
 @pytest.mark.parametrize(

@@ -32,6 +32,7 @@ def install(manager="apt", **options):
         "install.host",
         run.context("h2"),
         host_info=INSTALLED,
+        host_packages=[{"not_held": ["kv"]}, {}],
         setup={"ansible_facts": {"ansible_pkg_mgr": manager}},
     )
 
@@ -89,7 +90,7 @@ def test_archive_of_an_upgrade_is_only_staged(archive):
     ]
 
 
-@pytest.mark.parametrize(("holds", "expected"), [(True, ["apt-mark hold kv-server"]), (False, [])])
+@pytest.mark.parametrize(("holds", "expected"), [(True, ["apt-mark hold kv"]), (False, [])])
 def test_apt_installs_without_starting_a_unit(holds, expected):
     step = install(hold_packages=holds)
     assert_prepares_host(step.args("host_files"))
@@ -104,6 +105,8 @@ def test_apt_installs_without_starting_a_unit(holds, expected):
         "policy_rc_d": 101,
     }
     assert commands(step) == expected
+    queries = [(call.host, call.args) for call in step.all("host_packages")]
+    assert queries == [("h2", {"packages": ["kv-server"], "program": "/h2/bin/etcd"})] * 2 * holds
 
 
 def test_other_package_manager_installs_without_starting_a_unit():

@@ -107,7 +107,7 @@ LEASE_WAIT = Receiver("main", "lease.take", duration, answers={"host_lease": _HE
 FIREWALL = Receiver("main", "firewall.open_ports", result)
 ACCOUNT = Receiver("main", "install.host", module("host_files"), _new_host)
 APT = Receiver("main", "install.host", module("apt"), _new_host)
-HOLD = Receiver("main", "install.host", module("apt-mark"), _new_host)
+HOLD = Receiver("main", "install.host", module("host_packages"), _new_host)
 DOWNLOAD = Receiver("main", "install.download", module("release_archive"), _new_host, {"version": "3.6.16"})
 # The archive must exist on the controller, but nothing reads it.
 BINARIES = Receiver(

@@ -114,8 +114,8 @@ ROWS = {
     "mirror": ("https://mirror.example", to.DOWNLOAD.gets("mirror", "https://mirror.example")),
     "download_dir": ("/srv/cache", to.DOWNLOAD.gets("dest", "/srv/cache")),
     "install_from": ("archive", to.BINARIES.gets("dest", "/usr/local/bin")),
-    "packages": (["kv=3.6"], to.APT.gets("name", ["kv=3.6"]), to.HOLD.gets("argv", ["apt-mark", "hold", "kv"])),
-    "hold_packages": ("no", to.APT.gets("allow_change_held_packages", False), to.HOLD.gets("argv", None)),
+    "packages": (["kv=3.6"], to.APT.gets("name", ["kv=3.6"]), to.HOLD.gets("packages", ["kv=3.6"])),
+    "hold_packages": ("no", to.APT.gets("allow_change_held_packages", False), to.HOLD.gets("packages", None)),
     "archive": (__file__, to.ARCHIVE.gets("upload", __file__)),
     "archive_checksum": (CHECKSUM, to.ARCHIVE.gets("checksum", CHECKSUM), to.DOWNLOAD.gets("checksum", CHECKSUM)),
     "program_dir": (

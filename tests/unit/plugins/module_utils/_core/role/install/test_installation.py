@@ -43,16 +43,13 @@ def test_each_family_has_its_packages_or_asks_for_a_version(ids, version, packag
     found = [(one.code, "etcd_cluster_version" in one.next_step) for one in installation.check_source(run.context())]
     assert found == ([] if packages else [("binary_unavailable", True)])
     assert not packages or run.context().desired["packages"] == packages
-    assert next(iter(installation.hold_command(run.context())), None) == hold
+    assert next(iter(run.context().desired["hold_command"]), None) == hold
 
 
-def test_packages_that_the_user_names_are_tried_anywhere_and_held_by_their_bare_names():
+def test_packages_that_the_user_names_are_tried_anywhere():
     run = Run(system=system("rhel"), packages=["etcd-3.5.16", "etcd-tools>=3"], explicit=["packages"])
     run.make_new()
     assert list(installation.check_source(run.context())) == []
-    assert installation.hold_command(run.context()) == ["dnf", "versionlock", "add", "etcd", "etcd-tools"]
-    assert run.context().desired["release_command"] == ["dnf", "versionlock", "delete", "etcd", "etcd-tools"]
-    assert installation.hold_command(Run(hold_packages=False).context()) == []
 
 
 def test_each_architecture_is_downloaded_once():
