@@ -18,7 +18,7 @@ from .._operations.backup.backups import remove_outdated
 from .._operations.backup.set_aside import SetAside, aside_path, setting_aside
 from .._operations.backup.snapshot import SnapshotResult, take_snapshot
 from .._operations.backup.snapshot_input import open_snapshot
-from .._operations.backup.snapshot_records import PARTIAL_SUFFIX, record_warnings, snapshot_data
+from .._operations.backup.snapshot_records import PARTIAL_SUFFIX, SUFFIX, record_warnings, snapshot_data
 from .._operations.backup.snapshot_source import is_of_cluster
 from .._operations.backup.verification import path_error, read_snapshot
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -170,7 +170,7 @@ def _finish(
 def _flush_existing(path: str) -> None:
     """Flushes a snapshot that a killed run or another program has written, before it replaces older ones."""
     try:
-        flush(path)
+        flush(path, path + SUFFIX)
     except OSError as error:
         raise path_error(path, error) from error
 

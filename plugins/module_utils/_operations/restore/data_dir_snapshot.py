@@ -37,7 +37,7 @@ from ..backup.disk_space import require_disk_space
 from ..backup.set_aside import aside_path, setting_aside
 from ..backup.snapshot import partial_file
 from ..backup.snapshot_input import append_checksum
-from ..backup.snapshot_records import PARTIAL_SUFFIX, read_record, require_replaceable, time_text, write_record
+from ..backup.snapshot_records import PARTIAL_SUFFIX, SUFFIX, read_record, require_replaceable, time_text, write_record
 from ..backup.verification import path_error, verify_contents
 from ..cluster.exceptions import Refused
 from ..data.database_file import database_path, etcd_locked_out, read_database
@@ -193,7 +193,7 @@ def _keep(existing: Snapshot, warnings: list[str], rehearse_with: str | None, wo
             remove_tree(work)
             os.mkdir(work, 0o700)
             rehearse(existing, rehearse_with, work)
-        flush(existing.path)
+        flush(existing.path, existing.path + SUFFIX)
     return Saved(existing, warnings, is_new=False)
 
 
