@@ -66,10 +66,10 @@ DATA = (
         "if not run.check_mode:",
     ),
     in_step(
-        "uninstall",
+        "packages",
         "packages are removed in check mode",
-        "step.command(*with_packages(tool.remove, packages))",
-        "step.query(*with_packages(tool.remove, packages))",
+        "step.command(*tool.remove, *names)",
+        "step.query(*tool.remove, *names)",
     ),
 )
 

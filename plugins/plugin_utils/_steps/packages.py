@@ -83,6 +83,31 @@ def hold(step: Step) -> None:
     step.require(check_held(step.run, installed["names"], installed["not_held"]))
 
 
+def release(step: Step) -> None:
+    """Releases the holds on etcd's packages. The caller reports any change."""
+    family = family_of(step.run.options["system"])
+    installed = _installed(step)
+    _release(step, family.tool.unhold or family.release, installed["names"], installed, changes=False)
+
+
+def remove(step: Step) -> list[str]:
+    """Removes etcd's packages and returns their names. If a dry run fails, warns and returns an empty list."""
+    run = step.run
+    tool = family_of(run.options["system"]).tool
+    names = _installed(step)["requested"]
+    # An interrupted run may have removed them already.
+    if names:
+        dry_run = step.query(*tool.test_removal, *names, required=False)
+        if dry_run["rc"]:
+            step.warn(f"The packages are not removed from {run.host}: {dry_run['stderr'] or dry_run['msg']}")
+            return []
+        step.command(*tool.remove, *names)
+        if run.check_mode:
+            step.show(f"Would remove {', '.join(names)} from {run.host}.")
+    step.command("systemctl", "unmask", "etcd.service", changes=False, required=False)
+    return names
+
+
 def install(step: Step) -> None:
     """Installs and holds etcd's packages, without letting their scripts start or stop any unit."""
     run = step.run

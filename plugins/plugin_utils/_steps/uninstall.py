@@ -5,20 +5,20 @@
 
 from __future__ import annotations
 
+from ...module_utils._core.config.distributions import family_of
 from ...module_utils._core.discovery.units import ROLE_HEADER
 from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.role.data import disposal, uninstall
 from ...module_utils._core.role.existing.neighbors import PACKAGED_BINARY, must_keep
 from ...module_utils._core.role.identity.host_history import final_record
 from ...module_utils._core.role.install import jobs
-from ...module_utils._core.role.install.installation import family_of, with_packages
 from ...module_utils._core.role.run.pending import needs_resuming
 from ...module_utils._core.service.jobs import STATE_DIR
 from ...module_utils._functions import etcd_data_dir_info, host_cleanup, host_files, member_change, member_service
 from .._call import Call
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Result, Step
-from . import change, discard, identity, members, protections, reports
+from . import change, discard, identity, members, packages, protections, reports
 from .jobs import removal_call, retention_calls
 
 
@@ -103,12 +103,12 @@ def delete(step: Step) -> Result:
     if run.options["wipe_stale_data"]:
         marker = _marker_call(run.desired["wiped_file"], "quorum.etcd.uninstall has deleted the data.")
         data = step.calls(marker, Call(host_cleanup.clean_up, **uninstall.data_removal(run)))[-1]
-    packages, kept = _remove_binaries(step)
+    removed, kept = _remove_binaries(step)
     removal = uninstall.file_removal(run)
     removal["kept"] += kept
     files = step.call(Call(host_cleanup.clean_up, **removal))
     return {
-        "packages": packages,
+        "packages": removed,
         "wiped": data["deleted"],
         "remaining": sorted({*data["remaining"], *files["remaining"]}),
     }
@@ -121,36 +121,17 @@ def _remove_binaries(step: Step) -> tuple[list[str], list[str]]:
     binary = run.desired["binary"]
     if not uninstall.owns_binaries(run):
         return [], [options["unit_binary"] or binary]
-    family = family_of(options["system"])
-    # The hold is also released after a switch from packages to archives. The command fails if there is no hold.
-    unhold = with_packages(family.tool.unhold or family.release, options["packages"]) if options["packages"] else []
-    if unhold and options["hold_packages"] and not must_keep(run, PACKAGED_BINARY):
-        step.command(*unhold, changes=False, required=False)
+    # The hold is also released after a switch from packages to archives.
+    if options["hold_packages"] and not must_keep(run, PACKAGED_BINARY):
+        packages.release(step)
     # etcd_cluster_version may have been set for a member that still runs a package's binary.
-    is_packaged = step.query(*family.tool.owner, binary, required=False)["rc"] == 0
+    is_packaged = step.query(*family_of(options["system"]).tool.owner, binary, required=False)["rc"] == 0
     if options["install_from"] == "archive" and not is_packaged:
         step.remove(*uninstall.binaries_to_delete(run))
         return [], [PACKAGED_BINARY]
     if not is_packaged and run.observed["version"]:
         return [], [binary]
-    packages = _remove_packages(step)
-    if packages and run.check_mode:
-        return packages, []
-    return packages, [binary]
-
-
-def _remove_packages(step: Step) -> list[str]:
-    """Removes etcd's packages and returns their names. If a dry run fails, warns and returns an empty list."""
-    run = step.run
-    packages = run.options["packages"]
-    tool = family_of(run.options["system"]).tool
-    dry_run = step.query(*with_packages(tool.test_removal, packages), required=False)
-    if dry_run["rc"]:
-        step.warn(f"The packages are not removed from {run.host}: {dry_run['stderr'] or dry_run['msg']}")
-        return []
-    if run.check_mode:
-        step.show(f"Would remove {', '.join(packages)} from {run.host}.")
-    else:
-        step.command(*with_packages(tool.remove, packages))
-        step.command("systemctl", "unmask", "etcd.service", required=False)
-    return packages
+    removed = packages.remove(step)
+    if removed and run.check_mode:
+        return removed, []
+    return removed, [binary]

@@ -126,6 +126,10 @@ def test_dnf_holds_the_packages_of_files_urls_and_versioned_names(host):
     host.play("upgrade", upgrade_to=NEW)
     assert locks(host) == locks_on(NEW)
 
+    host.variables["packages"] = ["etcd-program", f"/gone/kv-3-client-{NEW}-1.x86_64.rpm"]
+    host.play("uninstall", forget="etcd")
+    assert (locks(host), host.shell("n1", "rpm --query --all 'kv*'")) == ([], "")
+
 
 def test_apt_holds_a_provider_and_the_dependency_that_has_the_binary(host):
     host.shell("n1", APT, NEW)
@@ -133,3 +137,6 @@ def test_apt_holds_a_provider_and_the_dependency_that_has_the_binary(host):
     host.play("deploy")
     assert host.shell("n1", "apt-mark showhold").split() == ["kv", "kv-3-client", "kv-3-suite"]
     assert host.changes("deploy") == []
+
+    host.play("uninstall", forget="etcd")
+    assert host.shell("n1", "apt-mark showhold; find /usr/bin -name etcdctl") == ""

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
 from ...config.distributions import family_of
@@ -22,14 +21,6 @@ from ..run.state import Run
 
 # The names in etcd's archives, by the output of `uname -m`.
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "arm64": "arm64", "ppc64le": "ppc64le", "s390x": "s390x"}
-_VERSION_OR_SUITE = re.compile(r"[=/<>].*|-[0-9].*")
-
-
-def with_packages(command: t.Sequence[str], packages: t.Iterable[str]) -> list[str]:
-    """Returns the command followed by the package names without versions, or an empty list if there is no command."""
-    if not command:
-        return []
-    return [*command, *(_VERSION_OR_SUITE.sub("", package) for package in packages)]
 
 
 def host_defaults(options: Variables, host: HostFacts, entry_point: str) -> Data:

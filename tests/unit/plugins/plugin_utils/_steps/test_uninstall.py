@@ -73,6 +73,7 @@ def test_a_host_without_the_roles_member_is_left_alone(name):
     [
         ({}, {}, True, False),
         ({}, {"dpkg --dry-run": output(rc=1, stderr="another package depends on it")}, False, False),
+        ({}, {"host_packages": {"requested": []}}, False, False),
         ({"hold_packages": False}, NOT_PACKAGED, False, False),
         ({"install_from": "archive"}, {}, True, False),
         ({"install_from": "archive"}, NOT_PACKAGED, False, True),

@@ -69,10 +69,10 @@ def test_without_a_wipe_data_and_backups_are_kept():
     assert [path for path in args["paths"] if path.startswith(("/h2/data", "/h2/log", "/h2/backups"))] == []
     assert {"/h2/data", "/h2/log", "/h2/backups", "/h2/bin/etcd"} <= set(args["kept"])
     assert commands(step) == [
-        "apt-mark unhold kv-server",
+        "apt-mark unhold kv",
         "dpkg --search /h2/bin/etcd",
-        "dpkg --dry-run --remove kv-server",
-        "dpkg --remove kv-server",
+        "dpkg --dry-run --remove kv",
+        "dpkg --remove kv",
         "systemctl unmask etcd.service",
     ]
 
