@@ -4,7 +4,7 @@
 """Controls the systemd unit or static pod of a member or a Kubernetes API server, without querying the cluster.
 
 A `manifest` selects a static pod instead of the unit `service`. `data_dir` identifies the pod's etcd process; without
-it, the pod is an API server. Member and cluster IDs are hexadecimal.
+it, the pod is an API server. `manifest_copies` are the pod's other manifests. Member and cluster IDs are hexadecimal.
 """
 
 from __future__ import annotations
@@ -63,6 +63,7 @@ def stop(
     *,
     service: str = "etcd",
     manifest: str = "",
+    manifest_copies: t.Sequence[str] = (),
     data_dir: str = "",
     kill: bool = False,
     disable: bool = False,
@@ -75,7 +76,7 @@ def stop(
     at boot; a stopped pod never does. The active units that systemd stops with the unit are recorded.
     """
     name = manifest or service
-    supervisor = supervisor_of(run_in_task, service, manifest, data_dir)
+    supervisor = supervisor_of(run_in_task, service, manifest, data_dir, manifest_copies)
     found = supervisor.find()
     must_disable = found.is_enabled and (disable or bool(manifest))
     changed = found.is_known and (_is_active(found) or must_disable)

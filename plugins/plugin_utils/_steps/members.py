@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
 from ...module_utils._core.refusals.refusal import AMBIGUOUS_NAME
+from ...module_utils._core.role.existing.selection import manifest_copies
 from ...module_utils._core.role.install.files import first_start_file
 from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.group import other_host, query_host
@@ -75,7 +76,9 @@ def stop_calls(run: Run, kill: bool = False) -> list[Call[Result]]:
     """Returns the call that stops the member, and for `remove` also disables it. Empty if there is no such service."""
     if not run.observed["service"]["known"]:
         return []
-    return [Call(member_service.stop, **unit_of(run), kill=kill, disable=run.operation.removes_member)]
+    copies = manifest_copies(run.options["instance"], run.desired["manifest"])
+    disable = run.operation.removes_member
+    return [Call(member_service.stop, **unit_of(run), manifest_copies=copies, kill=kill, disable=disable)]
 
 
 def _start_call(

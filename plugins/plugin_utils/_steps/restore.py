@@ -11,6 +11,7 @@ from __future__ import annotations
 from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.records.snapshots import Restored
 from ...module_utils._core.refusals.refusal import LATER_WRITES_EXIST
+from ...module_utils._core.role.existing.selection import manifest_copies
 from ...module_utils._core.role.clients.root_password import is_reset_confirmed
 from ...module_utils._core.role.data import earlier_restores, restoration, revision
 from ...module_utils._core.role.data.new_origin import new_origin
@@ -239,7 +240,10 @@ def stop_api_servers(step: Step) -> Result:
     """Stops this host's Kubernetes API servers, which would keep serving the replaced data from their caches."""
     step.when(step.run.desired["is_foreign"], "another tool manages the cluster")
     timeout = step.run.options["wait_timeout"]
-    step.calls(*(Call(member_service.stop, manifest=path, wait_timeout=timeout) for path in _api_servers(step)))
+    pods = {path: manifest_copies(step.run.options["instance"], path) for path in _api_servers(step)}
+    step.calls(
+        *(Call(member_service.stop, manifest=path, manifest_copies=pods[path], wait_timeout=timeout) for path in pods)
+    )
     return {}
 
 

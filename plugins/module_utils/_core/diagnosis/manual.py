@@ -34,7 +34,8 @@ def stop(host: MemberHost) -> Command:
     if host.unit:
         text = f"systemctl stop {shlex.quote(host.unit)} on {host.host}"
     elif host.manifest:
-        text = f"move {host.manifest} away on {host.host}"
+        copies = host.instance.get("manifest_copies", {}).get(host.manifest, [])
+        text = f"move {' and '.join((host.manifest, *copies))} away on {host.host}"
     else:
         text = f"end its process on {host.host}"
     return Command(text, actions.STOP, (host.host,))

@@ -7,13 +7,14 @@ from __future__ import annotations
 
 import typing as t
 
+from ..config.environment import is_on
 from ..config.sources import Settings, conflicting_variables, supplied_settings
 from ..state.peer_urls import WILDCARD_ADDRESSES
 from .evidence import HostProcess, Process, companion_programs, may_start_member, unit_runs_process
 from .files import Files, NotUnderstood, WouldNotStart
-from .launch import Launch, effective_settings, is_within
+from .launch import Launch, effective_settings, is_within, normal_path
 from .origins import DISTRIBUTIONS
-from .pods import etcd_pod
+from .pods import etcd_pod, originals_first, pod_name
 from .start import NotAMember, Start, start_of
 from .supervisors import NONE, STATIC_POD, SYSTEMD
 from .units import ROLE_HEADER, Unit, readable_variables
@@ -45,6 +46,8 @@ class Instance(t.NamedTuple):
 
     An instance is not understood if it has a `problem`, and then has no settings. `start_problem` is why the next start
     is known to fail. `start` is None unless the command of a unit is understood.
+
+    `copies` are the current files of a static pod's other manifests. `pod` is the name by which the kubelet knows it.
     """
 
     settings: Settings
@@ -64,6 +67,9 @@ class Instance(t.NamedTuple):
     start: Start | None = None
     companions: tuple[str, ...] = ()
     pid: int = 0
+    pod: str = ""
+    copies: tuple[str, ...] = ()
+    may_be_tool: bool = False
 
     @property
     def data_dir(self) -> str:
@@ -83,14 +89,74 @@ def find_instances(host: Host, files: Files, service: str = "") -> list[Instance
             members.append(instance)
         elif instance.kind == SYSTEMD and instance.name == service:
             members.append(instance._replace(settings={}, problem="it does not start a member"))
-    return members
+    members = _with_copies_merged(members, host, files)
+    in_pods = {process.pid for process in host.processes if "kubepods" in process.group}
+    has_unknown_pod = any(member.kind == NONE and member.pid in in_pods for member in members)
+    return [member for member in members if has_unknown_pod or not member.may_be_tool]
+
+
+def _with_copies_merged(instances: t.Sequence[Instance], host: Host, files: Files) -> list[Instance]:
+    """Returns the instances with only one for all static pod manifests that share a data directory or a pod name.
+
+    The kubelet reads every file that is not hidden, such as `etcd.yaml.backup`, and may run any with the pod's name.
+    """
+    pods = [instance for instance in instances if instance.kind == STATIC_POD]
+    groups: list[list[Instance]] = []
+    for pod in pods:
+        related = [group for group in groups if any(_is_same_pod(pod, other, files) for other in group)]
+        joined = [other for other in pods if other is pod or any(other in group for group in related)]
+        groups = [*(group for group in groups if group not in related), joined]
+    others = [instance for instance in instances if instance.kind != STATIC_POD]
+    return [*(_merge_manifests(group, host) for group in groups), *others]
+
+
+def _is_same_pod(first: Instance, second: Instance, files: Files) -> bool:
+    """Returns whether two manifests have one pod name or one data directory."""
+
+    def possible_data_dirs(manifest: Instance) -> set[str]:
+        if manifest.settings:
+            return {files.real_path(manifest.data_dir)}
+        mounted = () if manifest.may_be_tool else manifest.launch.mounts.values()
+        return {files.real_path(normal_path(directory)) for directory in mounted}
+
+    if first.pod and first.pod == second.pod:
+        return True
+    # Two manifests that are not understood may share only their certificates.
+    return bool((first.settings or second.settings) and possible_data_dirs(first) & possible_data_dirs(second))
+
+
+def _merge_manifests(manifests: t.Sequence[Instance], host: Host) -> Instance:
+    """Returns the one instance of a pod's manifests. It is the first that runs, or else that is understood."""
+    original, *copies = sorted(manifests, key=lambda manifest: (not manifest.is_running, bool(manifest.problem)))
+    problems = [original.start_problem, *(_copy_problem(original, copy) for copy in copies if copy.is_enabled)]
+    return original._replace(
+        is_enabled=any(manifest.is_enabled for manifest in manifests),
+        start_problem=next(filter(None, problems), ""),
+        copies=tuple(host.manifests[copy.name] for copy in copies),
+    )
+
+
+def _copy_problem(original: Instance, copy: Instance) -> str:
+    """Returns why it would do harm if the kubelet started a pod from a copy of its manifest; empty if it would not."""
+    if original.problem:
+        return ""
+    harms = [copy.problem, copy.start_problem]
+    harms += [
+        f"it has another {name}"
+        for name in ("data-dir", "wal-dir")
+        if copy.settings.get(name) != original.next_settings.get(name)
+    ]
+    if is_on(copy.settings.get("force-new-cluster", "")):
+        harms.append("it has force-new-cluster")
+    harm = next(filter(None, harms), "")
+    return harm and f"the kubelet may start it from {copy.name} instead, and {harm}"
 
 
 def _configured_instances(host: Host, files: Files) -> list[Instance]:
     """Returns an instance for each of the host's units, static etcd pods and Kubernetes distributions."""
     instances = [_instance_of_unit(unit, files) for unit in host.units]
-    for path, file in host.manifests.items():
-        instances.extend(_instances_of_manifest(path, file, files))
+    for path in originals_first(host.manifests):
+        instances.extend(_instances_of_manifest(path, host.manifests[path], files))
     for name, is_running in host.embedded.items():
         instances.append(_instance_of_distribution(name, is_running, files))
     return instances
@@ -170,13 +236,19 @@ def _instances_of_manifest(path: str, file: str, files: Files) -> t.Iterator[Ins
     `path` is where the manifest is while its pod runs, and `file` is where it is now.
     """
     instance = Instance({}, STATIC_POD, path, is_enabled=file == path)
+    document = files.load(file)
     try:
-        pod = etcd_pod(files.load(file))
+        pod = etcd_pod(document)
     except NotUnderstood as error:
         yield instance._replace(problem=str(error))
+        return
+    if not pod:
+        return
+    instance = instance._replace(launch=pod.launch, binary=pod.binary, image=pod.image, pod=pod_name(document))
+    if pod.problem:
+        yield instance._replace(problem=pod.problem, may_be_tool=pod.may_be_tool)
     else:
-        if pod:
-            yield _with_settings(instance._replace(launch=pod.launch, binary=pod.binary, image=pod.image), files)
+        yield _with_settings(instance, files)
 
 
 def _instance_of_distribution(name: str, is_running: bool, files: Files) -> Instance:
@@ -234,6 +306,10 @@ def _merge_process(configured: Instance, running: Instance, process: Process, ho
         problem=running.problem,
         pid=running.pid,
     )
+    has_moved = configured.settings and process.data_dir not in ("", files.real_path(configured.data_dir))
+    if running.problem and has_moved:
+        # The settings of the process are unknown, so no later rule can compare them with the next ones.
+        merged = merged._replace(start_problem="its configuration now has another data-dir")
     if not (unit and unit_runs_process(unit, process, host.neighbors, host.own_group)):
         # A binary is later run as root, so it is never taken from a process that any user could have started.
         return merged

@@ -101,6 +101,8 @@ class InstanceData(t.TypedDict, total=False):
     shares_wal_parent: bool
     lacks_kubelet: bool
     api_servers: list[str]
+    # The other files from which the kubelet may start this pod or an API server, by the path of its manifest.
+    manifest_copies: dict[str, list[str]]
     files: list[str]
     directives: list[list[str]]
     variables: dict[str, str]

@@ -18,7 +18,7 @@ from ..._core.discovery.files import Files
 from ..._core.discovery.instance import Instance, host_of, urls_of
 from ..._core.discovery.origins import PASSWORD_FILE
 from ..._core.discovery.overrides import overriding_drop_ins
-from ..._core.discovery.pods import is_api_server_of
+from ..._core.discovery.pods import api_server_copies, is_api_server_of
 from ..._core.discovery.supervisors import STATIC_POD
 from ..._core.discovery.units import Unit
 from ..._formats.bounded import read_start
@@ -73,6 +73,8 @@ def describe_foreign_instance(
         contents = contents_of(instance, unit, files, flags_of_version)
     stored_peer_urls = list(own_records[0].peer_urls) if own_records else []
     client = client_files(instance, preferred_dir)
+    api_servers = _api_server_manifests(urls["listen_client_urls"])
+    copies = {instance.name: list(instance.copies), **api_servers}
     return {
         # etcd ignores the variables and keys of flags that its version lacks.
         "settings": {name: value for name, value in settings.items() if name in known_flags},
@@ -91,7 +93,8 @@ def describe_foreign_instance(
         "companions": list(instance.companions),
         "shares_wal_parent": _shares_wal_parent(settings.get("wal-dir", "")),
         "lacks_kubelet": instance.kind == STATIC_POD and not kubelet_runs(),
-        "api_servers": _api_server_manifests(urls["listen_client_urls"]),
+        "api_servers": list(api_servers),
+        "manifest_copies": {manifest: paths for manifest, paths in copies.items() if paths},
         "files": _unit_files(unit, files),
         "directives": list(map(list, contents.directives)),
         "variables": dict(contents.variables),
@@ -120,9 +123,12 @@ def _password_file(settings: t.Mapping[str, str]) -> str:
     return path if read_text(path) else ""
 
 
-def _api_server_manifests(client_urls: t.Sequence[str]) -> list[str]:
-    """Returns the manifest paths of this host's Kubernetes API servers that use the etcd at these URLs."""
-    return [path for path, file in find_manifests().items() if is_api_server_of(searched_text(file), client_urls)]
+def _api_server_manifests(client_urls: t.Sequence[str]) -> dict[str, list[str]]:
+    """Returns the manifest, with its copies, of each Kubernetes API server here that uses the etcd at these URLs."""
+    manifests = find_manifests()
+    texts = {path: searched_text(file) for path, file in manifests.items()}
+    using = {path: file for path, file in manifests.items() if is_api_server_of(texts[path], client_urls)}
+    return api_server_copies(using, texts)
 
 
 def _unit_files(unit: Unit, files: Files) -> list[str]:

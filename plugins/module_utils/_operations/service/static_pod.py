@@ -13,7 +13,7 @@ import time
 import typing as t
 
 from ..._client.errors import RESTART_FAILED, EtcdError
-from ..._core.discovery.pods import parked_path
+from ..._core.discovery.pods import parked_path, set_aside_paths
 from ..discovery.processes import database_holder
 from ..host.atomic import rename
 from ..host.host_files import Access, File, ensure_files
@@ -42,18 +42,20 @@ def _require_kubelet() -> None:
 class StaticPod:
     """A Kubernetes static pod: that of the etcd that uses `data_dir` or, if that is empty, of kube-apiserver.
 
-    Methods raise EtcdError and OSError.
+    `copies` are the pod's other manifests. Methods raise EtcdError and OSError.
     """
 
-    def __init__(self, manifest: str, data_dir: str = "") -> None:
+    def __init__(self, manifest: str, data_dir: str = "", copies: t.Sequence[str] = ()) -> None:
         self._manifest = manifest
         self._parked = parked_path(manifest)
         self._data_dir = data_dir
+        self._copies = copies
 
     def find(self) -> Service:
-        """Returns the pod's state in the terms of a systemd unit. It is enabled while its manifest is in place."""
+        """Returns the pod's state in the terms of a systemd unit. It is enabled while any manifest is in place."""
         pid = self._pid()
-        is_enabled = os.path.exists(self._manifest)
+        visible_copies = [copy for copy in self._copies if not os.path.basename(copy).startswith(".")]
+        is_enabled = any(map(os.path.exists, (self._manifest, *visible_copies)))
         is_known = is_enabled or os.path.exists(self._parked)
         state = "active" if pid else "inactive"
         return Service(is_known, is_enabled, state, pid)
@@ -65,9 +67,15 @@ class StaticPod:
         self._wait(lambda: bool(self._pid()), "start", seconds)
 
     def stop(self, seconds: float, _disable: bool = False, *, kill: bool = False) -> None:
-        """Moves the manifest aside, and waits until the process has ended. The pod stays stopped after a reboot."""
+        """Moves the manifests aside, and waits until the process has ended. The pod stays stopped after a reboot.
+
+        A start does not bring the copies back, because the kubelet could prefer an outdated one to the manifest.
+        """
         # `kill` is ignored, because the kubelet could start a killed process again.
         del kill
+        # The copies go first, so that an interruption never leaves the pod to one of them.
+        for copy in filter(os.path.exists, self._copies):
+            rename(copy, next(path for path in set_aside_paths(copy) if not os.path.lexists(path)))
         if os.path.exists(self._manifest):
             rename(self._manifest, self._parked)
         if not kubelet_runs():

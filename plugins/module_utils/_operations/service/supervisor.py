@@ -106,10 +106,12 @@ class SystemdUnit:
         )
 
 
-def supervisor_of(run: Runner, service: str, manifest: str | None, data_dir: str | None) -> Supervisor:
+def supervisor_of(
+    run: Runner, service: str, manifest: str | None, data_dir: str | None, manifest_copies: t.Sequence[str] = ()
+) -> Supervisor:
     """Returns the member's static pod if `manifest` is set, and otherwise its systemd unit."""
     if not manifest:
         return SystemdUnit(run, service, data_dir or "")
     from .static_pod import StaticPod  # pylint: disable=import-outside-toplevel  # the role's members do not need it
 
-    return StaticPod(manifest, data_dir or "")
+    return StaticPod(manifest, data_dir or "", manifest_copies)

@@ -141,6 +141,11 @@ def is_unit(instance: InstanceData, service: str) -> bool:
     return instance["supervisor"] == {"kind": SYSTEMD, "name": service}
 
 
+def manifest_copies(instance: InstanceData, manifest: str) -> list[str]:
+    """Returns the other files from which the kubelet may start the pod of `manifest`: an etcd, or its API server."""
+    return instance.get("manifest_copies", {}).get(manifest, [])
+
+
 def describe_instance(instance: InstanceData) -> str:
     """Returns a phrase that names an etcd instance in a message, such as "the unit etcd (/var/lib/etcd)"."""
     name = instance["supervisor"]["name"]

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...discovery.supervisors import SYSTEMD
+from ...discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from ...options.variables import flags
 from ...records.discovery import InstanceData
 from ...records.options import Options
@@ -54,11 +54,24 @@ def _may_be_target(instance: InstanceData, options: Options) -> bool:
             return True
         # The default unit name means nothing to a run that operates a pod or a plain process.
         return selected["supervisor"] == instance["supervisor"] and bool(_missing_variables(instance, options))
+    if instance["supervisor"]["kind"] == STATIC_POD and _stops_unsupervised_member(options):
+        return True
     if options["is_deployed"] or selected.get("running"):
         return False
     if "service" not in options["explicit"]:
         return True
     return not selected and (instance["enabled"] or instance["running"])
+
+
+def _stops_unsupervised_member(options: Options) -> bool:
+    """Returns whether the run must stop this host's member, although no unit or pod is known to run it."""
+    selected = options["instance"]
+    operation = operation_of(options)
+    if not selected or selected["supervisor"]["kind"] != NONE or selected["distribution"]:
+        return False
+    if operation.removes_member:
+        return options.get("member") == options.get("member_name")
+    return operation.stops_members or operation.takes_over
 
 
 def _missing_variables(instance: InstanceData, options: Options) -> list[str]:
@@ -78,6 +91,11 @@ def _next_step(instance: InstanceData, options: Options) -> str:
     """Returns advice on how to make an etcd's unknown settings known, or how to keep the run away from that etcd."""
     kind = instance["supervisor"]["kind"]
     name = instance["supervisor"]["name"]
+    if kind == STATIC_POD:
+        return (
+            f"Edit {name} so that it starts etcd directly, with flags, variables or a configuration file. If it is not "
+            "needed, move it out of its directory. If it runs another etcd, set etcd_cluster_service."
+        )
     if kind != SYSTEMD:
         return f"{_MAKE_READABLE}. If the run is about another etcd, stop this one and set etcd_cluster_service."
     if options["instance"].get("problem"):

@@ -266,7 +266,7 @@ def _leave_group_note(run: Run, name: str, host: str) -> tuple[str, str]:
             "its clients."
         )
         if desired["manifest"] and name in run.host_of and not run.check_mode:
-            text += f" Its manifest is now {parked_path(desired['manifest'])}."
+            text += f" Its manifest is now {parked_path(desired['manifest'])}, and any copies are hidden too."
         return _next_step(text)
     if not is_reachable:
         outcome = "fails while it is unreachable"

@@ -5,6 +5,8 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.pods import live_name
+from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_service
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import static_pod
 
 from tests.support.trees import read_tree, write_tree
@@ -43,3 +45,30 @@ def test_manifest_is_not_replaced_without_a_kubelet(manifest, monkeypatch):
     with pytest.raises(EtcdError):
         static_pod.StaticPod(str(manifest), "/data").replace("new", 0)
     assert read_tree(manifest.parent) == {"etcd.yaml": b"old"}
+
+
+def in_place(manifest):
+    return [name for name in read_tree(manifest.parent) if not name.startswith(".")]
+
+
+def test_a_stop_sets_the_copies_aside_for_good(manifest):
+    copy = manifest.with_name("etcd.yaml.backup")
+    for content in (b"first", b"second"):
+        copy.write_bytes(content)
+        pod = static_pod.StaticPod(str(manifest), "/data", [str(copy)])
+        pod.stop(0)
+        pod.stop(0)
+        assert in_place(manifest) == []
+        pod.start(0)
+    assert sorted(read_tree(manifest.parent).values()) == [b"first", b"old", b"second"]
+    assert [name for name in map(live_name, read_tree(manifest.parent)) if name] == ["etcd.yaml"]
+
+
+def test_a_pod_whose_copy_is_in_place_is_not_stopped_yet(manifest):
+    copy = manifest.with_name("etcd.yaml.backup")
+    copy.write_bytes(b"old")
+    manifest.rename(manifest.with_name(".etcd.yaml.stopped"))
+    pod = {"manifest": str(manifest), "manifest_copies": [str(copy)], "data_dir": "/data"}
+    assert (member_service.stop(**pod, check_mode=True)["changed"], in_place(manifest)) == (True, [copy.name])
+    assert [member_service.stop(**pod)["changed"] for _run in range(2)] == [True, False]
+    assert in_place(manifest) == []

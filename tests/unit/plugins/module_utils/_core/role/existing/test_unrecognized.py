@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.ownership import check_ownership
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.selection import host_facts
 
-from tests.unit.plugins.module_utils._core.role.instances import POD, instance, unknown
+from tests.unit.plugins.module_utils._core.role.instances import NO_SUPERVISOR, POD, instance, unknown
 from tests.unit.plugins.module_utils._core.role.runs import Run
 
 WRITERS = (
@@ -77,3 +77,14 @@ def test_variables_supply_what_the_database_does_not():
     assert verdict("restore", described, described, member_name="n1", host_ca_cert="/ca") == ()
     plain = instance(scheme="http", problem="a script")
     assert verdict("restore", plain, plain) == ()
+
+
+@pytest.mark.parametrize("entry_point", ["restart", "reboot", "remove", "replace", "restore", "recover", "adopt"])
+def test_a_manifest_that_may_run_the_member_is_named_before_a_stop(entry_point):
+    refusal = verdict(entry_point, unknown(supervisor=POD), instance(supervisor=NO_SUPERVISOR), member="n1")
+    assert (refusal.code, POD["name"] in refusal.message) == ("not_understood", True)
+
+
+@pytest.mark.parametrize("entry_point", ["check", "backup", "maintain", "remove"])
+def test_that_manifest_does_not_matter_while_the_member_keeps_running(entry_point):
+    assert verdict(entry_point, unknown(supervisor=POD), instance(supervisor=NO_SUPERVISOR), member="n2") == ()
