@@ -34,6 +34,8 @@ _ROUTINE = re.compile(
     r"|exceeds the (maximum|recommended)|exceeded recommended|use of closed network connection|[Ss]erver closed"
     r"|server is stopp|restored last compact revision|failed to detect default host|chown: "
 )
+# These follow from a slow request, a health check or a probe of a port, and name no cause.
+_UNINFORMATIVE = re.compile(r"request stats|/health error|Health check error|rejected connection[\w ]*: EOF")
 _ROUTINE_CALLERS = ("embed/", "etcdmain/config.go", "flags/")
 
 _NOT_STARTED = r"(Assertion|Dependency) failed for |Condition check resulted in |.* skipped.* condition check"
@@ -104,7 +106,7 @@ class _Entry(t.NamedTuple):
         if self.is_fatal or LOCKED in self.text:
             return True
         is_routine = _ROUTINE.search(self.text) or (self.level == "warn" and self.caller.startswith(_ROUTINE_CALLERS))
-        return self.level in _COMPLAINT_LEVELS and not is_routine
+        return self.level in _COMPLAINT_LEVELS and not (is_routine or _UNINFORMATIVE.fullmatch(self.text))
 
 
 def failure_cause(lines: t.Sequence[str]) -> str:

@@ -105,3 +105,17 @@ def test_a_repeated_complaint_is_listed_where_it_last_occurs():
 @pytest.mark.parametrize("line", ["{", "[]", "3", "{}", '{"level": "fatal"}'])
 def test_an_unrecognized_line_is_no_complaint(line):
     assert complaints([line]) == []
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        '"caller":"v3rpc/interceptor.go:197","msg":"request stats","time spent":"2s"',
+        '"caller":"etcdhttp/metrics.go:1","msg":"/health error","status-code":503',
+        '"caller":"etcdhttp/health.go:1","msg":"Health check error","status-code":503',
+        '"msg":"rejected connection on peer endpoint","error":"EOF"',
+    ],
+)
+def test_a_warning_that_names_no_cause_is_left_out(fields):
+    cause = '{"level":"warn","msg":"slow fdatasync"}'
+    assert complaints([cause, f'{{"level":"warn",{fields}}}']) == ["slow fdatasync"]
