@@ -12,7 +12,7 @@ from .._core.config.member_address import kept_address
 from .._core.deploy.run_lease import Lease
 from .._core.discovery.instance import Host, Instance, find_instances
 from .._core.discovery.launch import is_within
-from .._core.discovery.overrides import overrides_of
+from .._core.discovery.overrides import forcing_files, overrides_of
 from .._core.discovery.supervisors import SYSTEMD
 from .._core.discovery.units import cluster_name_in
 from .._core.records.discovery import Discovery
@@ -175,6 +175,9 @@ def _instance_data(instance: Instance, files: HostFiles) -> InstanceData:
         "running": instance.is_running,
         "enabled": instance.is_enabled,
         "settings": dict(instance.settings),
+        "next_settings": dict(instance.next_settings),
+        "start_problem": instance.start_problem,
+        "forcing_files": forcing_files(unit, files) if unit else [],
         "detached": _detached_paths(instance),
         "problem": instance.problem,
         "image": instance.image,

@@ -26,6 +26,7 @@ from ...module_utils._core.role.identity.identity_report import clusters_text, c
 from ...module_utils._core.role.report import offers, repetition
 from ...module_utils._core.role.report.drift_findings import drift_findings, plaintext_findings
 from ...module_utils._core.role.report.evidence import build_observation, wider_connection
+from ...module_utils._core.role.report.start_findings import start_findings
 from ...module_utils._core.role.run.group import connection, query_host
 from ...module_utils._core.role.run.host_prerequisites import credential_findings, dependent_findings
 from ...module_utils._core.role.run.state import Run
@@ -102,7 +103,7 @@ def _observe(run: Run, cluster: t.Mapping[str, t.Any], other_findings: t.Iterabl
     observed = build_observation(run, with_login_step(run, cluster), run.reachable, identity_findings(run, cluster))
     backups = all_backups(observed.results, run.options.get("backup_dir", ""))
     archives = offers.archive_verdicts(run, observed, on_new_hosts=True)
-    others = [*credential_findings(run), *dependent_findings(run), *other_findings]
+    others = [*start_findings(run), *credential_findings(run), *dependent_findings(run), *other_findings]
     return replace(observed, backups=backups, archives=archives, others=others)
 
 

@@ -14,14 +14,16 @@ from ...module_utils._core.records.cluster import Membership, StatusData
 from ...module_utils._core.refusals.file_errors import file_step
 from ...module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ...module_utils._core.role.identity.identity_report import clusters_text
+from ...module_utils._core.role.install.files import live_preflight_options
 from ...module_utils._core.role.report import changes
 from ...module_utils._core.role.report.evidence import wider_connection
 from ...module_utils._core.role.report.hashing import needs_hashes
+from ...module_utils._core.role.report.start_findings import needs_trial
 from ...module_utils._core.role.report.summary import known_state, summary, summary_text
 from ...module_utils._core.role.run import cluster_checks
 from ...module_utils._core.role.run.group import desired_members
 from ...module_utils._core.role.tls import certificates
-from ...module_utils._functions import etcd_downgrade
+from ...module_utils._functions import etcd_downgrade, member_preflight
 from ...module_utils._operations.host.atomic import flush
 from .._call import Call
 from .._play import is_in_lockstep
@@ -56,6 +58,14 @@ def try_handshakes(step: Step) -> Result:
     handshakes = certificates.handshake_checks(run) if run.options["tls"] else []
     step.when(handshakes, "this host has a healthy member that uses TLS")
     return without_failure(step.call(change.handshakes_call(run, handshakes).optional()))
+
+
+@reads(EACH_HOST)
+def try_start(step: Step) -> Result:
+    """Tests with a temporary etcd that the member would start again. Returns any error instead of failing."""
+    step.when(needs_trial(step.run), "the files of the role's running member may have changed since its start")
+    call = Call(member_preflight.preflight, **live_preflight_options(step.run))
+    return without_failure(step.call(call.optional()))
 
 
 @writes(CONTROLLER)

@@ -11,10 +11,10 @@ from __future__ import annotations
 from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.records.snapshots import Restored
 from ...module_utils._core.refusals.refusal import LATER_WRITES_EXIST
-from ...module_utils._core.role.existing.selection import manifest_copies
 from ...module_utils._core.role.clients.root_password import is_reset_confirmed
 from ...module_utils._core.role.data import earlier_restores, restoration, revision
 from ...module_utils._core.role.data.new_origin import new_origin
+from ...module_utils._core.role.existing.selection import manifest_copies
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import host_prerequisites
 from ...module_utils._core.role.run.group import first_host, query_host

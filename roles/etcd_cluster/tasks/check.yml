@@ -17,6 +17,12 @@
   quorum.etcd.role_step: {name: reports.try_handshakes}
   register: etcd_cluster__handshakes
 
+- name: Test the files that have changed since the member started, if any
+  quorum.etcd.role_step: {name: reports.try_start}
+  register: etcd_cluster__trial
+  ignore_unreachable: true
+  any_errors_fatal: false
+
 - name: Compare the host with the inventory
   quorum.etcd.role_step: {name: drift.compare_host}
   register: etcd_cluster__compared

@@ -219,11 +219,11 @@ def rebuild(cluster, host, **variables):
     return tasks
 
 
-def remove_last(cluster):
+def remove_last(cluster, **variables):
     *others, last = cluster.names
     name, members, starts = cluster.layout.member_name(cluster.hosts[last]), cluster.members(), cluster.starts(*others)
     with cluster.writing():
-        succeeds(cluster, "remove", member=name)
+        succeeds(cluster, "remove", member=name, **variables)
     del members[name]
     assert (cluster.members(), cluster.starts(*others)) == (members, starts)
     assert cluster.hosts[last].process_start("etcd") == ""

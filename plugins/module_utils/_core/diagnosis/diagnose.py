@@ -125,7 +125,9 @@ def _other_findings(
     findings += expiring_certificates(observation)
     findings += job_findings(observation.results, observation.backups)
     has_expired = any(cause.code == "certificate_expired" for cause in causes) or has_disputed_dates(observation)
-    others = [finding for finding in observation.others if finding not in causes]
+    # A cause has a longer next step.
+    reported = {(cause.code, cause.message) for cause in causes}
+    others = [finding for finding in observation.others if (finding.code, finding.message) not in reported]
     findings += (finding for finding in others if not (has_expired and finding.code == "client_certificate_missing"))
     findings += uncompared_members(observation)
     findings += known_faults(observation)

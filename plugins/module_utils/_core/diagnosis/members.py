@@ -11,6 +11,7 @@ import typing as t
 from ..health.consistency import DIFFERS
 from ..refusals import terms
 from ..refusals.advice import Advice, Content, advise, either, in_order
+from ..refusals.refusal import WOULD_NOT_START
 from ..refusals.remedy import WAIT, Command
 from ..service.etcd_log import LOCKED
 from ..state.finding import FAILURE, Finding, finding_of
@@ -151,6 +152,10 @@ def _failure_causes(observation: Observation, host: MemberHost) -> t.Iterator[Fi
     yield from _data_findings(observation, host)
     yield from _address_findings(observation, host)
     yield from _file_limit_findings(host)
+    if not (observation.responds(host) or host.is_running or host.evidence["exit_reason"]):
+        # Otherwise the next step would be to start it as it is.
+        harms = (finding for finding in observation.others if finding.code == WOULD_NOT_START)
+        yield from (finding for finding in harms if finding.member == name)
     if not observation.responds(host):
         yield from _process_findings(host)
         yield from listener_findings(observation, host)

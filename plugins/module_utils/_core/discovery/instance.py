@@ -103,8 +103,8 @@ def _with_copies_merged(instances: t.Sequence[Instance], host: Host, files: File
     pods = [instance for instance in instances if instance.kind == STATIC_POD]
     groups: list[list[Instance]] = []
     for pod in pods:
-        related = [group for group in groups if any(_is_same_pod(pod, other, files) for other in group)]
-        joined = [other for other in pods if other is pod or any(other in group for group in related)]
+        related = [group for group in groups if any(_is_same_pod(pod, earlier, files) for earlier in group)]
+        joined = [manifest for manifest in pods if manifest is pod or any(manifest in group for group in related)]
         groups = [*(group for group in groups if group not in related), joined]
     others = [instance for instance in instances if instance.kind != STATIC_POD]
     return [*(_merge_manifests(group, host) for group in groups), *others]
@@ -155,7 +155,7 @@ def _copy_problem(original: Instance, copy: Instance) -> str:
 def _configured_instances(host: Host, files: Files) -> list[Instance]:
     """Returns an instance for each of the host's units, static etcd pods and Kubernetes distributions."""
     instances = [_instance_of_unit(unit, files) for unit in host.units]
-    for path in originals_first(host.manifests):
+    for path in originals_first(host.manifests, files):
         instances.extend(_instances_of_manifest(path, host.manifests[path], files))
     for name, is_running in host.embedded.items():
         instances.append(_instance_of_distribution(name, is_running, files))

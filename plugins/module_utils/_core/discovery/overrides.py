@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from ..config import flags
@@ -14,6 +15,7 @@ from .units import Directive, Unit, directives_of, readable_environment_files
 
 # The role's unit names its settings and those of the first start before any other file.
 _OWN_FILE_COUNT = 2
+_FORCES = re.compile(r"(?mi)^(?![ \t]*[#;]).*force[-_]new[-_]cluster")
 
 
 class Override(t.NamedTuple):
@@ -43,6 +45,14 @@ def overrides_of(unit: Unit, files: Files) -> list[Override]:
                 # The value differs from the role's anyway, and may be a secret.
                 overrides.append(Override(path, name, ""))
     return [override for override in overrides if override.name.startswith("ETCD_")]
+
+
+def forcing_files(unit: Unit, files: Files) -> list[str]:
+    """Returns the paths of the unit's file, drop-ins and environment files that set force-new-cluster."""
+    texts = {unit.path: unit.text, **unit.drop_ins}
+    for path, variables in readable_environment_files(unit.environment_files, files).items():
+        texts[path] = "\n".join(variables)
+    return [path for path, text in texts.items() if _FORCES.search(text)]
 
 
 def overriding_drop_ins(unit: Unit) -> list[str]:

@@ -10,7 +10,7 @@ import re
 import typing as t
 
 from ..config.sources import CONFIG_FILE, supplied_settings
-from .files import NotUnderstood
+from .files import Files, NotUnderstood
 from .launch import Launch, normal_path, server_command
 
 _SETTING = re.compile("-data-dir|-config-file|ETCD_DATA_DIR|ETCD_CONFIG_FILE")
@@ -106,23 +106,39 @@ def _settings_problem(script: str, launch: Launch) -> str:
     return ""
 
 
-def originals_first(manifests: t.Mapping[str, str]) -> list[str]:
+def originals_first(manifests: t.Mapping[str, str], files: Files) -> list[str]:
     """Returns the paths of manifests, so that `etcd.yaml` precedes copies such as `etcd.yaml.bak` and `etcd-old.yaml`.
 
-    `manifests` has the current file for each path. One that is in place precedes a parked one.
+    `manifests` has the current file for each path, beginning with the directory that the kubelet most likely reads.
     """
-    return sorted(
-        manifests, key=lambda path: (not path.endswith(_EXTENSIONS), manifests[path] != path, len(path), path)
-    )
+    directories = [path.rpartition("/")[0] for path in manifests]
+    targets = [files.real_path(file) for file in manifests.values()]
+
+    def rank(path: str) -> tuple[int, bool, bool, bool, int, str]:
+        directory, _slash, name = manifests[path].rpartition("/")
+        target = files.real_path(manifests[path])
+        # Such a link would break if its target were set aside.
+        links_to_manifest = targets.count(target) > 1 and not target.endswith(f"/{name}")
+        is_parked = manifests[path] != path
+        return (
+            directories.index(directory),
+            links_to_manifest,
+            not path.endswith(_EXTENSIONS),
+            is_parked,
+            len(path),
+            path,
+        )
+
+    return sorted(manifests, key=rank)
 
 
-def api_server_copies(manifests: t.Mapping[str, str], texts: t.Mapping[str, str]) -> dict[str, list[str]]:
+def api_server_copies(manifests: t.Mapping[str, str], texts: t.Mapping[str, str], files: Files) -> dict[str, list[str]]:
     """Returns the manifest of each API server, with the current files of the other manifests that have its port.
 
     `manifests` has the current file for each path, and `texts` its content.
     """
     by_port: dict[str, list[str]] = {}
-    for path in originals_first(manifests):
+    for path in originals_first(manifests, files):
         port = re.search(r"--secure-port=([0-9]+)", texts[path])
         by_port.setdefault(port[1] if port else _DEFAULT_API_PORT, []).append(path)
     return {original: [manifests[path] for path in copies] for original, *copies in by_port.values()}

@@ -63,6 +63,12 @@ class InstanceData(t.TypedDict, total=False):
     running: bool
     enabled: bool
     settings: dict[str, str]
+    # The settings after a restart; empty if they are unknown.
+    next_settings: dict[str, str]
+    # Why the next start is known to fail or to do harm.
+    start_problem: str
+    # The files of the unit that set force-new-cluster.
+    forcing_files: list[str]
     # The database and WAL files that were deleted, moved or replaced while the process has them open.
     detached: list[str]
     problem: str
@@ -95,8 +101,6 @@ class InstanceData(t.TypedDict, total=False):
     expired: list[ExpiredFile]
     # The process was started before its expired CA was renewed.
     has_stale_ca: bool
-    next_settings: dict[str, str]
-    start_problem: str
     companions: list[str]
     shares_wal_parent: bool
     lacks_kubelet: bool

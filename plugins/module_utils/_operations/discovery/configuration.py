@@ -71,11 +71,13 @@ def _unit_names(name: str) -> list[str]:
 def find_manifests() -> dict[str, str]:
     """Returns the current file of each static pod manifest, keyed by the path that it has while its pod runs.
 
-    The two differ while a manifest is parked under a hidden name to stop its pod.
+    The two differ while a manifest is parked under a hidden name to stop its pod. The kubelet's own directory is first.
     """
     configured_dirs = re.findall(r"""(?m)^staticPodPath:\s*["']?(/[^\s"']*)""", read_text(KUBELET_CONFIG))
+    # A directory with two paths is listed once, or each manifest would be taken for a copy of itself.
+    directories = {os.path.realpath(path): os.path.normpath(path) for path in (*configured_dirs, *MANIFEST_DIRS)}
     current_files = {}
-    for directory in {os.path.normpath(path) for path in (*MANIFEST_DIRS, *configured_dirs)}:
+    for directory in directories.values():
         with contextlib.suppress(OSError):
             # A manifest that is in place sorts after a parked one, and replaces it.
             names = [name for name in os.listdir(directory) if live_name(name)]

@@ -73,7 +73,7 @@ def describe_foreign_instance(
         contents = contents_of(instance, unit, files, flags_of_version)
     stored_peer_urls = list(own_records[0].peer_urls) if own_records else []
     client = client_files(instance, preferred_dir)
-    api_servers = _api_server_manifests(urls["listen_client_urls"])
+    api_servers = _api_server_manifests(urls["listen_client_urls"], files)
     copies = {instance.name: list(instance.copies), **api_servers}
     return {
         # etcd ignores the variables and keys of flags that its version lacks.
@@ -89,7 +89,6 @@ def describe_foreign_instance(
         "has_stale_ca": has_stale_ca(instance),
         "cas": {"ca": describe_ca(settings, ""), "peer-ca": describe_ca(settings, "peer-")},
         "next_settings": {name: value for name, value in instance.next_settings.items() if name in known_flags},
-        "start_problem": instance.start_problem,
         "companions": list(instance.companions),
         "shares_wal_parent": _shares_wal_parent(settings.get("wal-dir", "")),
         "lacks_kubelet": instance.kind == STATIC_POD and not kubelet_runs(),
@@ -123,12 +122,12 @@ def _password_file(settings: t.Mapping[str, str]) -> str:
     return path if read_text(path) else ""
 
 
-def _api_server_manifests(client_urls: t.Sequence[str]) -> dict[str, list[str]]:
+def _api_server_manifests(client_urls: t.Sequence[str], files: Files) -> dict[str, list[str]]:
     """Returns the manifest, with its copies, of each Kubernetes API server here that uses the etcd at these URLs."""
     manifests = find_manifests()
     texts = {path: searched_text(file) for path, file in manifests.items()}
     using = {path: file for path, file in manifests.items() if is_api_server_of(texts[path], client_urls)}
-    return api_server_copies(using, texts)
+    return api_server_copies(using, texts, files)
 
 
 def _unit_files(unit: Unit, files: Files) -> list[str]:

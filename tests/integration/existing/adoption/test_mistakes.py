@@ -12,6 +12,7 @@ import pytest
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
+from tests.support.findings import cause_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -58,7 +59,9 @@ def test_a_member_with_force_new_cluster_in_its_configuration_is_not_restarted(t
         cluster.shell("node2", "echo ETCD_FORCE_NEW_CLUSTER=true >> /etc/default/etcd")
         with day_two.undisturbed(cluster):
             assert day_two.refusals(cluster, "restart") == {"managed_elsewhere"}
+            assert "force-new-cluster" in cause_in(cluster.run("check"), "would_not_start", "node2")["message"]
         cluster.shell("node2", "sed -i /FORCE_NEW_CLUSTER/d /etc/default/etcd")
+        day_two.succeeds(cluster, "check")
         starts = cluster.starts("node2")
         day_two.succeeds(cluster, "restart", members=["node2"])
         assert cluster.starts("node2") != starts

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import shlex
+
 import pytest
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.client_config import ClientConfig
@@ -38,6 +40,20 @@ def test_status_check_and_maintain(cluster):
 @pytest.mark.sampled("layout")
 def test_monitor(cluster):
     day_two.monitor(cluster)
+
+
+def test_a_manifest_that_sources_its_settings_is_named(cluster):
+    """Without the kubelet, the pod keeps running as if the script had started it."""
+    path = f"{MANIFESTS}/etcd.yaml"
+    manifest = yaml.safe_load(cluster.shell("node2", f"cat {path}"))
+    manifest["spec"]["containers"][0]["command"] = ["sh", "-c", ". /etc/etcd.env; exec etcd"]
+    script = shlex.quote(yaml.safe_dump(manifest))
+    cluster.shell("node2", f"systemctl stop kubelet; mv {path} /root; echo {script} > {path}")
+    try:
+        (failure,) = day_two.failures(cluster, "remove", member="node2", wipe_stale_data=True)
+        assert (failure["refusal"]["code"], path in failure["msg"]) == ("not_understood", True)
+    finally:
+        cluster.shell("node2", f"mv /root/etcd.yaml {path}; systemctl start kubelet")
 
 
 def test_a_second_supervisor_is_refused(cluster):
@@ -113,12 +129,15 @@ def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cl
     snapshot, files, started = day_two.back_up(cluster), cluster.configuration(), server.last_start()
     server.create_config_map("after")
     variables = {"restore_from": snapshot, "forget": "etcd"}
+    cluster.shell("node1", f"cd {MANIFESTS}; for name in *.yaml; do cp -p $name $name.backup; done")
     cluster.kill_after("Stop etcd", "restore", **variables)
     assert server.last_start() == ""
+    assert cluster.shell("node1", f"ls {MANIFESTS}") == ""
     day_two.succeeds(cluster, "restore", **variables)
     server.wait_ready()
     assert server.last_start() != started
     assert {"before", "after"} & set(server.config_maps(cached=True)) == {"before"}
+    cluster.shell("node1", f"cd {MANIFESTS}; rm .etcd.yaml.backup.duplicate .kube-apiserver.yaml.backup.duplicate")
     assert cluster.configuration() == files
 
 
@@ -149,9 +168,14 @@ def test_timers(cluster):
     day_two.schedule_backups(cluster, backup_rehearse=True)
 
 
-def test_remove(cluster):
-    day_two.remove_last(cluster)
-    assert cluster.shell("node3", f"ls -A {MANIFESTS}; find /etc/systemd/system -name 'etcd*'") == ".etcd.yaml.stopped"
+def test_a_removed_member_stays_stopped_despite_a_copy_of_its_manifest(cluster):
+    cluster.shell("node3", f"cp {MANIFESTS}/etcd.yaml {MANIFESTS}/etcd.yaml.backup")
+    day_two.succeeds(cluster, "check")
+    day_two.remove_last(cluster, wipe_stale_data=True)
+    assert day_two.changes(day_two.succeeds(cluster, "remove", member="node3", wipe_stale_data=True)) == []
+    left = cluster.shell("node3", f"ls -A {MANIFESTS}; find /etc/systemd/system -name 'etcd*'")
+    assert left.split() == [".etcd.yaml.backup.duplicate", ".etcd.yaml.stopped"]
+    assert cluster.shell("node3", f"pgrep -x etcd; find {cluster.layout.data_dir} -path '*/etcd/member'") == ""
 
 
 def test_no_cluster_is_created_beside_the_data_of_a_stopped_one(cluster):

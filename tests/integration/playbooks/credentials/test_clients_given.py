@@ -34,4 +34,5 @@ def test_a_client_follows_the_migration_and_brings_its_own_certificate(tmp_path)
         for name, path in (("client.crt", files.client), ("client.key", files.client_key)):
             on_client(f"printf %s {shlex.quote(path.read_text())} > /etc/app/{name}")
         assert on_client(WRITE).count("https://") == 1
-        assert deployment.failures("check", **TLS) == []
+        (failure,) = deployment.failures("check", **TLS)
+        assert [one["code"] for one in failure["findings"] if one["severity"] == "failure"] == ["tls_disabled"]

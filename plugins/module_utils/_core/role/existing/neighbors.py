@@ -116,7 +116,7 @@ def check_neighbors(run: Run) -> t.Iterator[Refusal]:
             continue
         if changes_version(host):
             yield from _check_shared_binary(host)
-        yield from _check_force_new_cluster(host)
+        yield from check_forced_neighbors(host)
         if run.operation.reboots and host.member_name in run.plan["restart"]:
             yield from _check_reboot_keeps_quorum(host)
 
@@ -148,7 +148,7 @@ def _check_shared_binary(run: Run) -> t.Iterator[Refusal]:
     )
 
 
-def _check_force_new_cluster(run: Run) -> t.Iterator[Refusal]:
+def check_forced_neighbors(run: Run) -> t.Iterator[Refusal]:
     """Refuses a run that would also start another etcd instance that has force-new-cluster set."""
     for neighbor in _neighbors(run):
         is_dependent = f"{neighbor['supervisor']['name']}.service" in run.observed["service"]["dependents"]

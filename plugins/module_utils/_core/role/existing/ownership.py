@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ...config.environment import is_on
 from ...discovery.launch import normal_path
 from ...discovery.origins import DISTRIBUTIONS
 from ...discovery.renewal import is_adoptable, renewal_advice, required_expired_files, tool_renewal_advice
@@ -21,6 +20,7 @@ from ...service.jobs import KINDS
 from ..run.operations import OPERATIONS, Operation, operation_of
 from .adoption import adoption_obstacles
 from .instance_references import installation_conflicts, shared_directories, shared_urls
+from .next_start import start_problems
 from .selection import describe_instance, is_unconfigured, is_unit, is_unused
 from .startable import check_masked_takeover
 from .takeover import check_losses, has_member, replaces_unit
@@ -276,22 +276,10 @@ def is_operable(instance: InstanceData) -> bool:
 
 def _start_problems(instance: InstanceData) -> t.Iterator[tuple[str, str]]:
     """Yields a cause and a next step for each reason why another tool's member cannot safely be started again."""
-    current = instance["settings"]
-    at_next_start = instance["next_settings"] or instance["settings"]
     if instance["supervisor"]["kind"] == NONE:
         yield "neither systemd nor a kubelet runs it", "Run etcd as a systemd unit first."
-    if instance["start_problem"]:
-        yield (
-            instance["start_problem"],
-            "Edit its unit or manifest so that it runs etcd directly, and sets each flag once.",
-        )
-    if instance["lacks_kubelet"]:
-        yield "no kubelet is running", "Start the kubelet first."
-    if is_on(at_next_start.get("force-new-cluster", "")):
-        yield "with force-new-cluster, it would drop the other members", "Remove that flag from its configuration."
-    for name in ("data-dir", "wal-dir"):
-        if current.get(name) != at_next_start.get(name):
-            yield f"its configuration now has another {name}", f"Restore the previous {name}, or move the data first."
+    for problem in start_problems(instance):
+        yield problem.cause, problem.next_step
 
 
 def _check_adoption(options: Options, has_password: bool) -> Refusal | None:

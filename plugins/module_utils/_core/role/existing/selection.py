@@ -126,7 +126,7 @@ def host_facts(discovery: Discovery, service: str, instance: InstanceData) -> Ho
         "is_deployed": bool(own_unit),
         "unit_binary": own_unit["unit_binary"] if own_unit else "",
         "unit_name": own_unit.get("cluster_name", ""),
-        "own": {"overrides": own_unit["overrides"], "trusted": own_unit["trusted"]} if own_unit else {},
+        "own": own_unit,
         "detached": (own_unit or instance).get("detached", []),
         "timers": discovery.get("timers", []),
         "backup_units": discovery.get("backup_units", []),

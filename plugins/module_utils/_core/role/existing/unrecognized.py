@@ -25,7 +25,7 @@ def check_understood(options: Options, unknown: t.Iterable[InstanceData]) -> Ref
     operation = operation_of(options)
     if operation.only_reads and not managed_jobs(options, operation, is_foreign=True):
         return None
-    for instance in _possible_targets(options, unknown):
+    for instance in possible_targets(options, unknown):
         return Refusal(codes.NOT_UNDERSTOOD, _unknown_settings_text(instance), _next_step(instance, options))
     return None
 
@@ -33,13 +33,13 @@ def check_understood(options: Options, unknown: t.Iterable[InstanceData]) -> Ref
 def unknown_warnings(options: Options, unknown: t.Iterable[InstanceData]) -> list[str]:
     """Returns a warning for each etcd with unknown settings that may be the target of a run that only reads."""
     warnings = []
-    for instance in _possible_targets(options, unknown):
+    for instance in possible_targets(options, unknown):
         cause = _unknown_settings_text(instance)
         warnings.append(f"{cause[0].upper()}{cause[1:]}. {_next_step(instance, options)}")
     return warnings
 
 
-def _possible_targets(options: Options, unknown: t.Iterable[InstanceData]) -> t.Iterator[InstanceData]:
+def possible_targets(options: Options, unknown: t.Iterable[InstanceData]) -> t.Iterator[InstanceData]:
     """Yields the other tools' etcd instances with unknown settings that the run may be meant for."""
     for instance in unknown:
         if not instance["managed"] and _may_be_target(instance, options):

@@ -236,11 +236,10 @@ def first_start_file(run: Run, variables: t.Mapping[str, t.Any]) -> FileData:
     return {"path": run.desired["first_start_file"], "content": "\n".join([*lines, ""]), **access}
 
 
-def preflight_options(run: Run) -> PreflightOptions:
-    """Returns the options of member_preflight, which tests the staged files with a temporary etcd."""
+def live_preflight_options(run: Run) -> PreflightOptions:
+    """Returns the options of member_preflight that test the host's present files with a temporary etcd."""
     options = run.options
     desired = run.desired
-    parts = changed_parts(run)
     client_files = desired["tls_files"].get("client")
     arguments: PreflightOptions = {
         "program": desired["binary"],
@@ -255,6 +254,13 @@ def preflight_options(run: Run) -> PreflightOptions:
         arguments["client_key"] = client_files["key"]
     if desired["host_certificates"]:
         arguments["copy_tls_files"] = False
+    return arguments
+
+
+def preflight_options(run: Run) -> PreflightOptions:
+    """Returns the options of member_preflight, which tests the staged files with a temporary etcd."""
+    arguments = live_preflight_options(run)
+    parts = changed_parts(run)
     if "settings" in parts:
         arguments["environment"] = run.environment
     if "unit" in parts:

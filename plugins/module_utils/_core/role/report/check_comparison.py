@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...discovery.instance import urls_of
+from ...config.environment import is_on
 from ...records.hosts import Observed
 from ...records.steps import DifferenceData
 from ...service.jobs import KINDS
@@ -38,6 +38,12 @@ BOTH_SCHEMES = "both_schemes"
 ADVERTISED = ("advertise-client-urls", "initial-advertise-peer-urls")
 _CLIENT_FLAGS = ("advertise-client-urls", "listen-client-urls")
 _URL_FLAGS = (*ADVERTISED, "listen-client-urls", "listen-peer-urls")
+_HTTP_FLAG = "listen-client-http-urls"
+_DEFAULT_LISTENERS = {"listen-client-urls": "http://localhost:2379", "listen-peer-urls": "http://localhost:2380"}
+_LISTEN_VARIABLES: tuple[t.Literal["listen_client_urls", "listen_peer_urls"], ...] = (
+    "listen_client_urls",
+    "listen_peer_urls",
+)
 # The flags with which etcd requires certificates from its clients and peers.
 _CA_FLAGS = ("trusted-ca-file", "peer-trusted-ca-file")
 TLS_FLAGS = (*_URL_FLAGS, *_CA_FLAGS)
@@ -109,28 +115,57 @@ def all_differences(run: Run, read: Reader) -> list[DifferenceData]:
     return [*_plaintext_differences(run), *reported]
 
 
-def _has_https_url(settings: dict[str, str]) -> bool:
-    return any(any(url.startswith("https:") for url in urls) for urls in urls_of(settings).values())
-
-
 def _plaintext_differences(run: Run) -> t.Iterator[DifferenceData]:
     """Yields a difference for each setting in which the member lacks the TLS that the inventory asks for."""
     if not run.options["tls"]:
         return
-    if run.desired["is_foreign"] and not _has_https_url(run.options["instance"]["settings"]):
-        yield difference("+ serve HTTPS", TLS)
-    changes = {flag: (old or "", new or "") for flag, (old, new) in run.observed["host"]["changes"].items()}
-    insecure_flags = [
-        flag
-        for flag, (old, new) in changes.items()
-        if flag in _URL_FLAGS and "http:" in old and "http:" not in (new or old)
-    ]
-    insecure_flags += [flag for flag, (old, _new) in changes.items() if flag in _CA_FLAGS and not old]
-    is_migrated = set(insecure_flags) == set(_CLIENT_FLAGS) and "https:" in changes["listen-client-urls"][0]
-    kind = BOTH_SCHEMES if is_migrated else TLS
+    changes = run.observed["host"]["changes"]
+    insecure_flags = _insecure_foreign_flags(run) if run.desired["is_foreign"] else _insecure_own_flags(changes)
+    is_migrated = not run.desired["is_foreign"] and set(insecure_flags) == set(_CLIENT_FLAGS)
+    kind = BOTH_SCHEMES if is_migrated and "https:" in (changes["listen-client-urls"][0] or "") else TLS
     for flag in insecure_flags:
         change = f"~ set {flag}" if flag in _CA_FLAGS else f"~ use only https in {flag}"
         yield difference(change, kind, flag)
+
+
+def _plaintext_urls(setting: str | None) -> set[str]:
+    """Returns the URLs without TLS in a comma-separated setting."""
+    urls = (url.strip().rstrip("/") for url in (setting or "").split(","))
+    return {url for url in urls if url.lower().startswith(("http:", "unix:"))}
+
+
+def _insecure_own_flags(changes: t.Mapping[str, t.Sequence[str | None]]) -> list[str]:
+    """Returns the flags of the role's member that have plaintext URLs which the inventory lacks, or that lack a CA."""
+    flags = []
+    for flag, (old, new) in changes.items():
+        # The inventory has no value for a flag whose variable is invalid, and never has a separate HTTP listener.
+        is_compared = flag == _HTTP_FLAG or (flag in _URL_FLAGS and new)
+        if (is_compared and _plaintext_urls(old) - _plaintext_urls(new)) or (flag in _CA_FLAGS and not old):
+            flags.append(flag)
+    return flags
+
+
+def _insecure_foreign_flags(run: Run) -> list[str]:
+    """Returns the same flags for another tool's member. Empty unless the inventory itself sets etcd_cluster_tls."""
+    options = run.options
+    instance = options["instance"]
+    if "tls" not in options["explicit"]:
+        return []
+    settings = instance["settings"]
+    if instance["problem"]:
+        # Only the advertised URLs are known, from the member's database.
+        return [flag for flag in ADVERTISED if _plaintext_urls(settings.get(flag))]
+    allowed: set[str] = set()
+    for name in _LISTEN_VARIABLES:
+        if name in options["explicit"]:
+            allowed |= _plaintext_urls(",".join(options[name]))
+    listeners = {**_DEFAULT_LISTENERS, **settings}
+    flags = [flag for flag in (*_DEFAULT_LISTENERS, _HTTP_FLAG) if _plaintext_urls(listeners.get(flag)) - allowed]
+    for prefix in ("", "peer-"):
+        # Either flag makes etcd require a certificate (client/pkg/transport/listener.go ServerConfig).
+        if f"{prefix}trusted-ca-file" not in settings and not is_on(settings.get(f"{prefix}client-cert-auth", "")):
+            flags.append(f"{prefix}trusted-ca-file")
+    return flags
 
 
 def _member_differences(run: Run) -> t.Iterator[DifferenceData]:

@@ -31,6 +31,7 @@ from .differences import (
     SCHEDULE,
     difference_lines,
 )
+from .start_findings import override_findings
 
 # Differences from the inventory, each with its host, which is empty for the cluster.
 HostDifferences = t.List[t.Tuple[str, DifferenceData]]
@@ -57,6 +58,7 @@ def drift_findings(run: Run) -> list[Finding]:
         return []
     return [
         *_tls_findings(run),
+        *override_findings(run),
         *_authentication_findings(run),
         *_access_findings(run),
         *_schedule_findings(run),
@@ -189,11 +191,16 @@ def _deploy_step(run: Run) -> Text:
 
 def _tls_findings(run: Run) -> t.Iterator[Finding]:
     """Yields a finding if members lack the TLS that the inventory asks for."""
-    differences = _differences_of_kind(run, TLS)
+    http_still_open = _differences_of_kind(run, BOTH_SCHEMES)
+    differences = _differences_of_kind(run, TLS) + http_still_open
     if not differences:
         return
     if _is_foreign(run):
-        step: Text = "Enable TLS with the tool that manages the cluster, or unset etcd_cluster_tls."
+        step: Text = "Enforce TLS on every listener with the tool that manages the cluster, or unset etcd_cluster_tls."
+    elif http_still_open and not _needs_migration(run):
+        step = _prerequisite_step(run) or in_order(
+            "http is still open, so move all clients to https.", repair_step(run)
+        )
     else:
         step = repair_step(run)
     yield _finding(run, "tls_disabled", _NO_TLS.format(_hosts_text(differences)), step, differences)
@@ -204,13 +211,23 @@ def _authentication_findings(run: Run) -> t.Iterator[Finding]:
     # Older versions respond to the other queries without a login.
     if _differences_of_kind(run, LOGIN):
         yield Finding("auth_failed", "etcd rejects etcd_cluster_root_password.", login_step(run))
-    if _differences_of_kind(run, AUTHENTICATION):
+    if _differences_of_kind(run, AUTHENTICATION) or _has_member_without_authentication(run):
         message = "etcd_cluster_root_password is set, but authentication is disabled, so every client has full access."
         step = _ENABLE_ELSEWHERE if _is_foreign(run) else repair_step(run)
         yield Finding("authentication_disabled", message, step)
     unenforced = check_prefixes(run.options, bool(run.root_password))
     if unenforced and not _is_foreign(run):
         yield Finding("authentication_disabled", f"{unenforced.message}.", unenforced.next_step)
+
+
+def _has_member_without_authentication(run: Run) -> bool:
+    """Returns whether a healthy member's database has authentication disabled, although a root password is set.
+
+    Unlike the comparison, this asks every member, and also works if enabling authentication would be refused.
+    """
+    healthy = [member["name"] for member in run.status.get("members", ()) if member["healthy"]]
+    evidence = [observed["evidence"] for observed in run.reachable.values() if observed["host"]["name"] in healthy]
+    return bool(run.root_password) and any(found and found.get("authentication") is False for found in evidence)
 
 
 def _access_findings(run: Run) -> t.Iterator[Finding]:
@@ -259,15 +276,10 @@ def _job_login_findings(run: Run) -> t.Iterator[Finding]:
 
 def _general_drift_findings(run: Run) -> t.Iterator[Finding]:
     """Yields `drift` findings for the differences from the inventory that have no more specific finding."""
-    http_still_open = _differences_of_kind(run, BOTH_SCHEMES)
-    differences = http_still_open + _differences_of_kind(run, OTHER)
-    if http_still_open:
-        first_step = "http is still open, so move all clients to https."
-    else:
-        first_step = "Make sure that the inventory is right."
+    differences = _differences_of_kind(run, OTHER)
 
     def drift_finding(title: str, evidence: HostDifferences, job: str = "") -> Finding:
-        step = _prerequisite_step(run) or in_order(first_step, repair_step(run, job))
+        step = _prerequisite_step(run) or in_order("Make sure that the inventory is right.", repair_step(run, job))
         return _finding(run, "drift", f"The {title} differs from the inventory.", step, evidence)
 
     if _is_foreign(run):
@@ -277,8 +289,8 @@ def _general_drift_findings(run: Run) -> t.Iterator[Finding]:
         return
     for text in version_difference(run):
         yield Finding("drift", text)
-    # A migration to TLS changes nearly every file.
-    if differences and not _needs_migration(run):
+    # A migration to TLS changes nearly every file, and its next step is not to deploy at once.
+    if differences and not (_needs_migration(run) or _differences_of_kind(run, BOTH_SCHEMES)):
         yield drift_finding("cluster", differences)
 
 

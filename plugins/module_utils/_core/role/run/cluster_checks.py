@@ -18,6 +18,7 @@ from ...tls.certificates import ROTATE_FIRST
 from ..clients.client_checks import check_client_urls_stay_open
 from ..data.rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
 from ..existing.neighbors import check_neighbors
+from ..existing.next_start import check_own_starts
 from ..existing.startable import check_disks, check_units, check_unreadable_disks
 from ..identity.identity_advice import neighbor_step
 from ..tls.migration import check_peer_tls_stays, membership_refusal
@@ -186,6 +187,7 @@ def check_plan_scope(run: Run) -> t.Iterator[Refusal]:
         names = run.options["members"] if operation.selects_members else [run.options["member"]]
         yield from check_names(run, names, plan["members"])
     yield from check_disks(run)
+    yield from check_own_starts(run)
     yield from check_neighbors(run)
     yield from check_peer_tls_stays(run)
     yield from check_client_urls_stay_open(run)

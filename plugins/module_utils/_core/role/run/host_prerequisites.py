@@ -23,6 +23,7 @@ from ...state.finding import Finding
 from ...state.sizes import size_text
 from ...state.versions import is_same_release
 from ..existing.adoption import check_trusted_cas, foreign_instances
+from ..existing.next_start import check_unit_file
 from ..install.addresses import check_own_address
 from ..install.installation import check_source
 from .group import unusable_files
@@ -53,7 +54,9 @@ def check_client_certificate(host: str, options: Options) -> t.Iterator[Refusal]
 def host_preflight(run: Run) -> t.Iterator[Refusal]:
     """Yields the reasons why this host's unit, settings, address, binaries or certificates prevent the run."""
     observed = run.observed
-    yield from _check_unit_file(run)
+    # Any other run writes the unit's file.
+    if not run.desired["manages_certificates"]:
+        yield from check_unit_file(run)
     if run.desired["is_foreign"]:
         yield from check_foreign_files(run, restores=run.operation.restores)
         return
@@ -92,22 +95,6 @@ def settings_warnings(run: Run) -> tuple[str, ...]:
 def _keeps_installed_version(run: Run) -> bool:
     """Returns whether the role's settings are for the installed etcd. A version change checks them for its target."""
     return bool(run.observed["version"]) and not (run.desired["version"] or run.desired["is_foreign"])
-
-
-def _check_unit_file(run: Run) -> t.Iterator[Refusal]:
-    """Refuses a running member whose unit has no file, unless the run writes that file.
-
-    systemd keeps the process of a unit whose file is gone, for example because a mask has replaced it.
-    """
-    service = run.observed["service"]
-    is_foreign = run.desired["is_foreign"]
-    is_lost = run.desired["unit"] and run.observed["host"]["running"] and not (service["known"] or service["masked"])
-    if is_lost and not run.desired["manages_certificates"]:
-        message = f"the unit {run.desired['unit']} on {run.host} has no file, so etcd could not start again"
-        if is_foreign:
-            yield Refusal(codes.MANAGED_ELSEWHERE, message, "Restore the file, and run systemctl daemon-reload.")
-        else:
-            yield Refusal(codes.INVENTORY_DIFFERS, message, "Run quorum.etcd.deploy first.")
 
 
 def check_overridden_settings(run: Run) -> t.Iterator[Refusal]:

@@ -174,6 +174,7 @@ class Run:
     compared_access = _Optional[Comparison]("differences", shared=True)
     firewall = _Optional[Firewall]("ports")
     handshakes = _Optional[Data]()
+    trial = _Optional[Data]()
     scheduled = _Optional[Scheduled]("jobs")
     unscheduled = _Optional[Scheduled]("jobs")
     corrected = _Optional[Scheduled]("jobs")

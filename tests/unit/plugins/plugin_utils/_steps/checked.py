@@ -28,6 +28,7 @@ TOLERATED = {
     # They report what they cannot read, or a later task does.
     **dict.fromkeys(("reports.query", "reports.compare", "uninstall.query", "identity.verify", SUMMARY), (INFO,)),
     "reports.try_handshakes": ("served_certificate",),
+    "reports.try_start": ("member_preflight",),
     "diagnosis.status": ("member_data", "member_logs", "cluster_plan", "etcd_data_dir_info", "recovery_plan"),
     "diagnosis.check": ("cluster_plan", "member_data"),
     "drift.compare_host": (INSPECTION, "probes read_file"),

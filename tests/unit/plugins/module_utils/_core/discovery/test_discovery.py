@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.launch
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.mounts import host_directories
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.origins import DISTRIBUTIONS, key_paths
+from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.overrides import forcing_files
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.units import (
     Unit,
     directives_of,
@@ -357,3 +358,19 @@ def test_a_unit_without_a_file_keeps_its_process_and_its_owner(state, marks):
     assert parse_units(f"{shown}0", str) == []
     (found,) = instances([process(launch=Launch((), marks))], parse_units(f"{shown}7", str))
     assert (found.name, found.problem, found.unit.is_managed) == ("etcd", "", bool(marks))
+
+
+def test_a_process_whose_configuration_file_names_another_directory_would_not_start_as_it_is():
+    command = "--config-file=/etcd.yml"
+    running = process(command, data_dir="/data")
+    for data_dir, is_moved in (("/data", False), ("/new", True)):
+        files = {"/etcd.yml": {"data-dir": data_dir}}
+        (found,) = instances([running], [unit(f"/usr/bin/etcd {command}", pid=7)], files)
+        assert (bool(found.problem), bool(found.start_problem)) == (is_moved, is_moved)
+
+
+def test_the_files_that_set_force_new_cluster_are_named():
+    drop_ins = {"/a.conf": "ExecStart=/usr/bin/etcd --force-new-cluster", "/b.conf": "# --force-new-cluster"}
+    files = FakeFiles({"/on.env": "ETCD_FORCE_NEW_CLUSTER=true", "/other.env": "ETCD_NAME=a"})
+    found = unit(path="/etcd.service", text="", drop_ins=drop_ins, environment_files=("/on.env", "/other.env"))
+    assert forcing_files(found, files) == ["/a.conf", "/on.env"]

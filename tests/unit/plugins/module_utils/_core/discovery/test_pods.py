@@ -45,12 +45,20 @@ def discover(documents, *processes, parked=()):
 
 @pytest.mark.parametrize("processes", [[], [in_pod()]])
 @pytest.mark.parametrize("name", ["etcd", "another"])
-@pytest.mark.parametrize("copy", [BACKUP, "/m/etcd.yaml~", "/m/a.bak", "/m/etcd-old.yaml", "/other/etcd.yaml"])
+@pytest.mark.parametrize("copy", [BACKUP, "/m/etcd.yaml~", "/m/a.bak", "/m/etcd-old.yaml"])
 def test_manifests_with_one_data_directory_are_one_instance(copy, name, processes):
     for documents in itertools.permutations([(ORIGINAL, manifest()), (copy, manifest(name=name, data="/data/"))]):
         (found,) = discover(dict(documents), *processes)
         assert (found.name, found.copies, found.start_problem) == (ORIGINAL, (copy,), "")
         assert found.is_running == bool(processes)
+
+
+def test_the_original_is_in_the_kubelets_directory_and_is_no_link_to_a_copy():
+    (found,) = discover({"/configured/etcd.yaml": manifest(), ORIGINAL: manifest()})
+    assert found.copies == (ORIGINAL,)
+    files = FakeFiles({})
+    files.real_path = lambda _path: "/m/etcd-v1.yaml"
+    assert pods.originals_first({path: path for path in (ORIGINAL, "/m/etcd-v1.yaml")}, files)[-1] == ORIGINAL
 
 
 def test_two_pods_with_their_own_data_stay_two_instances():
@@ -117,6 +125,11 @@ def test_a_member_whose_settings_cannot_be_read_is_not_understood(document):
     assert (found.name, found.settings, bool(found.problem)) == (ORIGINAL, {}, True)
 
 
+def test_two_manifests_of_a_pod_that_is_not_understood_are_not_known_to_do_harm():
+    (found,) = discover({ORIGINAL: manifest(command=SOURCING), BACKUP: manifest(command=SOURCING)})
+    assert (found.name, found.copies, found.start_problem) == (ORIGINAL, (BACKUP,), "")
+
+
 def test_a_script_with_plain_flags_is_understood():
     script = "ulimit -n 9999; exec /bin/etcd --name $HOSTNAME --data-dir /var/lib/etcd 1>>/log 2>&1"
     assert discover({ORIGINAL: manifest(command=["sh", "-c", script])})[0].data_dir == "/data"
@@ -138,7 +151,7 @@ def test_any_other_use_of_the_image_counts_only_beside_an_etcd_in_an_unknown_pod
 def test_the_manifests_of_one_api_server_are_those_with_its_port():
     port = "- --secure-port=6443"
     texts = {"/m/api.yaml.bak": port, "/m/api.yaml": "", "/m/second.yaml": "- --secure-port=7443"}
-    assert pods.api_server_copies({path: path for path in texts}, texts) == {
+    assert pods.api_server_copies({path: path for path in texts}, texts, FakeFiles({})) == {
         "/m/api.yaml": ["/m/api.yaml.bak"],
         "/m/second.yaml": [],
     }

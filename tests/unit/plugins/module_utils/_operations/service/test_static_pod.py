@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.pods import live_name
 from ansible_collections.quorum.etcd.plugins.module_utils._functions import member_service
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery import configuration
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import static_pod
 
 from tests.support.trees import read_tree, write_tree
@@ -72,3 +73,11 @@ def test_a_pod_whose_copy_is_in_place_is_not_stopped_yet(manifest):
     assert (member_service.stop(**pod, check_mode=True)["changed"], in_place(manifest)) == (True, [copy.name])
     assert [member_service.stop(**pod)["changed"] for _run in range(2)] == [True, False]
     assert in_place(manifest) == []
+
+
+def test_a_directory_with_two_paths_has_each_manifest_once(tmp_path, manifest, monkeypatch):
+    (tmp_path / "link").symlink_to(manifest.parent)
+    (tmp_path / "kubelet.yaml").write_text(f"staticPodPath: {tmp_path}/link\n")
+    monkeypatch.setattr(configuration, "KUBELET_CONFIG", str(tmp_path / "kubelet.yaml"))
+    monkeypatch.setattr(configuration, "MANIFEST_DIRS", (str(manifest.parent),))
+    assert list(configuration.find_manifests()) == [str(manifest)]

@@ -88,3 +88,7 @@ def test_a_manifest_that_may_run_the_member_is_named_before_a_stop(entry_point):
 @pytest.mark.parametrize("entry_point", ["check", "backup", "maintain", "remove"])
 def test_that_manifest_does_not_matter_while_the_member_keeps_running(entry_point):
     assert verdict(entry_point, unknown(supervisor=POD), instance(supervisor=NO_SUPERVISOR), member="n2") == ()
+
+
+def test_a_process_that_is_not_understood_is_refused_too():
+    assert verdict("restart", unknown(supervisor=NO_SUPERVISOR, running=True)).code == "not_understood"

@@ -123,15 +123,65 @@ def test_restarts_certificates_and_versions_are_drift():
     [
         (PLAIN, [("tls_disabled", "migrate_tls")]),
         ({"listen-client-urls": ["https://a:1,http://a:2", "https://a:1"]}, [("tls_disabled", "deploy")]),
-        ({**PLAIN, "listen-client-urls": ["https://a:1,http://a:1", "https://a:1"]}, [("drift", "deploy")]),
+        ({**PLAIN, "listen-client-urls": ["https://a:1,http://a:1", "https://a:1"]}, [("tls_disabled", "deploy")]),
         ({"trusted-ca-file": [None, "/ca"]}, [("tls_disabled", "deploy")]),
-        ({"listen-client-urls": ["http://a:2", "http://a:3"]}, []),
+        ({"listen-client-urls": ["http://a:2,http://b:2", "http://a:2"]}, [("tls_disabled", "deploy")]),
+        ({"listen-client-urls": ["https://a:1,unix://socket:0", "https://a:1"]}, [("tls_disabled", "deploy")]),
+        ({"listen-peer-urls": ["https://a:1,http://a:2", "https://a:1"]}, [("tls_disabled", "deploy")]),
+        ({"listen-client-http-urls": ["http://a:2", None]}, [("tls_disabled", "deploy")]),
+        ({"listen-client-urls": ["http://a:2,https://a:1", "http://a:2,https://a:3"]}, []),
+        ({"listen-client-urls": ["http://a:2", None], "listen-metrics-urls": ["http://a:3", None]}, []),
     ],
 )
 def test_plaintext_that_the_inventory_does_not_ask_for(changes, expected):
     run = checking()
     run.host()["changes"] = changes
     assert advice(run) == expected
+
+
+@pytest.mark.parametrize(
+    "flags",
+    [
+        {"listen-client-urls": "https://10.0.0.1:2379,http://127.0.0.1:2379"},
+        {"listen-client-urls": "https://10.0.0.1:2379, unix://etcd.sock:0"},
+        {"listen-client-http-urls": "http://10.0.0.1:2382"},
+        {"listen-peer-urls": "http://10.0.0.1:2380"},
+        {"listen-peer-urls": None},
+        {"trusted-ca-file": None},
+        {"peer-trusted-ca-file": None, "peer-client-cert-auth": "false"},
+    ],
+)
+def test_each_listener_of_another_tool_must_enforce_the_tls_that_the_inventory_sets(flags):
+    assert advice(checking().discover(instance(flags=flags), tls=True)) == [("tls_disabled", "")]
+    assert findings(checking().discover(instance(flags=flags))) == []
+
+
+@pytest.mark.parametrize(
+    ("found", "explicit"),
+    [
+        (instance(), {}),
+        (instance(flags={"listen-metrics-urls": "http://a:2381", "listen-client-http-urls": "https://a:2382"}), {}),
+        (instance(flags={"trusted-ca-file": None, "client-cert-auth": "true"}), {}),
+        (instance(flags={"listen-client-urls": "http://a:1/"}), {"listen_client_urls": ["http://a:1"]}),
+        (instance(flags=dict.fromkeys(("listen-peer-urls", "trusted-ca-file")), problem="a script"), {}),
+    ],
+)
+def test_metrics_unknown_settings_and_the_inventorys_own_plaintext_pass(found, explicit):
+    assert findings(checking().discover(found, tls=True, **explicit)) == []
+
+
+@pytest.mark.parametrize(
+    ("is_enabled", "is_healthy", "password", "is_reported"),
+    [(False, True, "x", True), (False, False, "x", False), (False, True, "", False), (None, True, "x", False)],
+)
+def test_a_database_shows_disabled_authentication_if_the_comparison_fails(
+    is_enabled, is_healthy, password, is_reported
+):
+    run = checking()
+    run.shared.update(root_password=password, compared_access=result(unknown="It was refused."))
+    run.shared["status"]["members"][1]["healthy"] = is_healthy
+    run.observed("h2")["evidence"] = {"authentication": is_enabled}
+    assert ("authentication_disabled" in [one.code for one in findings(run)]) == is_reported
 
 
 @pytest.mark.parametrize(("trusted", "codes"), [({}, ["tls_disabled"]), ({"ca": {}}, [])])
