@@ -26,6 +26,8 @@ def site(tmp_path_factory):
 
 
 def test_an_unchanged_member_needs_no_trial(site):
+    # In a container, the first write below /usr changes that directory. The deployment makes it after etcd's start.
+    site.shell("n1", "systemctl restart etcd")
     (trial,) = (task for task in site.play("check") if "Test the files" in task.name)
     assert trial.was_skipped
 
