@@ -129,15 +129,16 @@ def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cl
     snapshot, files, started = day_two.back_up(cluster), cluster.configuration(), server.last_start()
     server.create_config_map("after")
     variables = {"restore_from": snapshot, "forget": "etcd"}
-    cluster.shell("node1", f"cd {MANIFESTS}; for name in *.yaml; do cp -p $name $name.backup; done")
+    cluster.on_all(f"cd {MANIFESTS}; for name in *.yaml; do cp -p $name $name.backup; done")
     cluster.kill_after("Stop etcd", "restore", **variables)
     assert server.last_start() == ""
-    assert cluster.shell("node1", f"ls {MANIFESTS}") == ""
+    # The run is killed as soon as one host has stopped its member.
+    assert set(cluster.on_all(f"ls {MANIFESTS}").values()) - {"etcd.yaml\netcd.yaml.backup", "etcd.yaml"} == {""}
     day_two.succeeds(cluster, "restore", **variables)
     server.wait_ready()
     assert server.last_start() != started
     assert {"before", "after"} & set(server.config_maps(cached=True)) == {"before"}
-    cluster.shell("node1", f"cd {MANIFESTS}; rm .etcd.yaml.backup.duplicate .kube-apiserver.yaml.backup.duplicate")
+    cluster.on_all(f"rm {MANIFESTS}/.*.backup.duplicate")
     assert cluster.configuration() == files
 
 

@@ -129,7 +129,8 @@ def test_wipe_sets_aside_and_deletes_only_the_data_of_its_host():
     run = cluster()
     run.plan["disposal"] = planned_disposal(disposal.DIFFERENT)
     step = record("members.wipe", at_move(run, "wipe"))
-    assert arguments(step, "member_service stop", "h3") == {**service_of("h3"), "kill": False, "disable": False}
+    stop = {"manifest_copies": [], "kill": False, "disable": False}
+    assert arguments(step, "member_service stop", "h3") == {**service_of("h3"), **stop}
     assert [file["path"] for file in step.args("host_files")["files"]] == ["/h3/etc/unfinished"]
     assert arguments(step, "member_data keep", "h3") == {**data_of("h3"), "suffix": "-kept"}
     deleted = [path for call in step.all("host_cleanup") for path in call.args["paths"]]

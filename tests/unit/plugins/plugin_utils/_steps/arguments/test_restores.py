@@ -134,10 +134,15 @@ def test_verification_deletes_only_the_copy_of_the_snapshot():
     assert [call.args for call in step.calls] == [{"paths": [COPY]}, data_of("h2")]
 
 
-@pytest.mark.parametrize(("name", "function"), [("stop_api_servers", "stop"), ("finish_foreign", "start")])
-def test_api_server_is_controlled_through_its_manifest(name, function):
-    step = record(f"restore.{name}", foreign("restore", api_servers=["/manifests/api.yaml"]).context("h2"))
-    assert step.args(f"member_service {function}") == {"manifest": "/manifests/api.yaml", "wait_timeout": 91}
+@pytest.mark.parametrize(
+    ("name", "function", "more"),
+    [("stop_api_servers", "stop", {"manifest_copies": ["/manifests/api.bak"]}), ("finish_foreign", "start", {})],
+)
+def test_api_server_is_controlled_through_its_manifest(name, function, more):
+    path = "/manifests/api.yaml"
+    run = foreign("restore", api_servers=[path], manifest_copies={path: ["/manifests/api.bak"]})
+    step = record(f"restore.{name}", run.context("h2"))
+    assert step.args(f"member_service {function}") == {"manifest": path, "wait_timeout": 91, **more}
 
 
 def test_foreign_restore_deletes_its_copy_and_marker():

@@ -25,7 +25,7 @@ from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
 from tests.unit.plugins.plugin_utils._steps.states import at_move, planned_disposal
 
 START = {**change_of("h2"), "listen_urls": ["https://h2.listen:2380"], "peer_urls": []}
-STOP = {"kill": False, "disable": False}
+STOP = {"manifest_copies": [], "kill": False, "disable": False}
 RESTART = {
     **connection("h3"),
     **WAITING,
