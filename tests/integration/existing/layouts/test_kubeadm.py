@@ -122,6 +122,20 @@ def test_a_deleted_prefix_returns_while_the_pods_run(cluster):
     assert cluster.on_all(copies) == before
 
 
+def copy_manifests(cluster, *names):
+    """The kubelet replaces each pod with that of the copy."""
+    before = cluster.starts(*names)
+    cluster.on_all(f"cd {MANIFESTS}; for name in *.yaml; do cp -p $name $name.backup; done", names)
+
+    def problem():
+        waited_for = [name for name, start in cluster.starts(*names).items() if start in ("", before[name])]
+        return f"{waited_for} have no new process" if waited_for else None
+
+    waiting.until("the pods of the copies", problem)
+    cluster.wait_healthy()
+    cluster.layout.api_servers[0].wait_ready()
+
+
 def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cluster):
     (server,) = cluster.layout.api_servers
     server.wait_ready()
@@ -129,7 +143,7 @@ def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cl
     snapshot, files, started = day_two.back_up(cluster), cluster.configuration(), server.last_start()
     server.create_config_map("after")
     variables = {"restore_from": snapshot, "forget": "etcd"}
-    cluster.on_all(f"cd {MANIFESTS}; for name in *.yaml; do cp -p $name $name.backup; done")
+    copy_manifests(cluster, *cluster.names)
     cluster.kill_after("Stop etcd", "restore", **variables)
     assert server.last_start() == ""
     # The run is killed as soon as one host has stopped its member.
@@ -170,7 +184,7 @@ def test_timers(cluster):
 
 
 def test_a_removed_member_stays_stopped_despite_a_copy_of_its_manifest(cluster):
-    cluster.shell("node3", f"cp {MANIFESTS}/etcd.yaml {MANIFESTS}/etcd.yaml.backup")
+    copy_manifests(cluster, "node3")
     day_two.succeeds(cluster, "check")
     day_two.remove_last(cluster, wipe_stale_data=True)
     assert day_two.changes(day_two.succeeds(cluster, "remove", member="node3", wipe_stale_data=True)) == []
