@@ -846,12 +846,32 @@ releases:
   1.1.0:
     changes:
       breaking_changes:
+      - '**If you have rotated CA keys that were in Ansible Vault**, earlier versions
+        wrote the new keys in plaintext. If you pushed them, encrypt them and rotate
+        the CAs again.'
+      - '**Run ``deploy`` to update the backup timers.** On another tool''s cluster,
+        run ``backup`` with its schedule. Until then, the timers can delete backups
+        that ``etcd_cluster_backup_keep_days`` should keep, and can fill etcd''s disk.'
       - A repeated removal is no longer refused just because another member is down.
         Remove ``member_may_remain`` from ``accept`` and ``etcd_cluster_accept`` if
         you added it for that, because it also hides a removal that misses its member.
+      - A restore to ``end`` now keeps the writes that arrive until the members stop.
+        If clients are still writing, it replays the WAL again while the cluster is
+        down. Plan for a longer outage, or stop the clients first.
       - A snapshot without a recorded time, or a stale one, no longer loses all its
         leases. Its age is that of the file, and at least one hour. Keep the modification
         time when you copy such a file, or name it after its time.
+      - A task now fails instead of writing a plain key, password or snapshot over
+        a file that git tracks or that is in Vault. Run the ``git rm --cached`` that
+        it names, or encrypt the CA keys.
+      - Backups on etcd's disk now leave a reserve. The default retention deletes
+        the oldest backups for it, and other backups fail. If that disk is nearly
+        full, add space or move the backups first.
+      - If ``etcd_cluster_packages`` names a file, a URL or a provided name, the package
+        may not be held. ``check`` reports that until you run ``deploy``.
+      - If a cluster was created again on the same addresses, a restore of the old
+        one's backup is refused because of the new one's files. To go back to the
+        old cluster, accept ``later_writes_exist``.
       - In ``recover`` and in a restore to ``end``, a member's data counts as at least
         one hour old, unless a live quorum or a backup shows that it is newer. Expect
         clients with shorter leases to get new ones.
@@ -860,6 +880,33 @@ releases:
         or the driver''s ``etcd_*`` variables. Set them in the play instead. A host
         that is not among the ``platforms`` is unreachable, so that no scenario reaches
         a real machine: add it there.'
+      - 'On another tool''s cluster with ``etcd_cluster_tls: true``, ``check`` requires
+        TLS with client certificates on every client and peer listener. Unset the
+        variable, or list an intended plaintext URL in ``etcd_cluster_listen_client_urls``.'
+      - Playbooks no longer stop a static pod whose script sources its settings. Put
+        the flags into the manifest.
+      - Removing the retention variables no longer lowers a host's retention. Set
+        a lower value instead.
+      - The inventory plugin and ``etcd_alarm_info`` fail if their endpoints belong
+        to several clusters, or show a split brain. Remove the wrong endpoints.
+      - '``check`` fails with ``authentication_bypassed`` if the common name of a
+        server certificate is an etcd user. Turn the gateway off, or replace the certificates.'
+      - '``check`` now fails if a member''s next start would fail or do harm (``would_not_start``),
+        or if a drop-in overrides the inventory''s settings (``settings_overridden``).
+        That includes another tool''s unit that awaits ``systemctl daemon-reload``.
+        Run it once, and follow its next steps.'
+      - '``check`` now fails with ``tls_disabled`` between ``migrate_tls`` and the
+        ``deploy`` that closes ``http``. Finish the migration, or expect that failure
+        in your monitoring.'
+      - '``deploy`` and ``etcd_authentication`` refuse a new root password of more
+        than 72 bytes, because bcrypt uses no more. Choose a shorter one.'
+      - '``etcd_cluster_backup_keep_days`` alone now keeps every backup of those days.
+        With a frequent schedule, add disk space, or also set ``etcd_cluster_backup_keep:
+        7``.'
+      - '``etcd_data_dir_snapshot`` now reads ``data_dir`` even if ``dest`` exists,
+        so it fails if the member runs or its data is gone. To only verify the file,
+        use ``etcd_snapshot`` with ``state: verified``. A snapshot from an earlier
+        release is set aside once, so leave room for a second file.'
       - '``etcd_member`` now knows the name of a member that it has registered, before
         its first start. If a task removes such a member by ``peer_urls``, give it
         that ``name`` or none. Register each new member under a name of its own.'
@@ -869,6 +916,9 @@ releases:
       - '``etcd_snapshot_restore`` refuses with ``revision_too_large`` if the replaced
         database has a higher revision than the new cluster. Set the ``min_revision``
         that the refusal names on all members.'
+      - '``etcd_snapshot`` with ``state: present`` now contacts the cluster even if
+        ``dest`` exists. To verify a file while the cluster is down, use ``state:
+        verified``.'
       - '``restore_keys`` leaves out a leased key that was deleted by itself, such
         as a released lock. To restore it, name it without ``*``.'
       bugfixes:
@@ -881,6 +931,16 @@ releases:
       - The next step of a module omits a task of ``etcd_member``, ``etcd_alarm``,
         ``etcd_defrag`` or ``etcd_downgrade`` that would be refused, and says what
         resolves that refusal.
+      - check - fail if a drop-in overrides the inventory's settings, or if a temporary
+        etcd does not start with files that have changed since the member started.
+      - check - fail while any client, peer or HTTP listener lacks the inventory's
+        TLS, also after ``migrate_tls`` and on another tool's cluster, and while any
+        member has authentication disabled.
+      - check, status - log lines that name no cause, such as ``request stats``, are
+        no longer shown as evidence.
+      - check, status - report a member whose next start would fail or do harm, such
+        as one with ``force-new-cluster`` in its configuration. ``check`` used to
+        pass, although a restart was refused.
       - etcd_alarm - disarm an accepted ``CORRUPT`` alarm in a full cluster, instead
         of refusing with ``member_unhealthy``.
       - etcd_alarm - the advised removal of a corrupt member is no longer refused
@@ -888,6 +948,16 @@ releases:
       - etcd_backup - a drill states an etcd release as needed only if the files record
         it. It no longer warns that a binary is not the cluster's version if that
         is unknown.
+      - etcd_cluster role - hold the installed packages that ``etcd_cluster_packages``
+        stands for, also for files, URLs and provided names, and the package that
+        has the etcd binary. The hold is read back, and ``check`` and ``deploy`` notice
+        a missing one with dnf and zypper too.
+      - etcd_cluster_info - ``healthy`` is false if the endpoints belong to several
+        clusters.
+      - etcd_data_dir_snapshot - an existing ``dest`` counts only if it was made from
+        the data that is now in ``data_dir``. Any other snapshot is renamed to the
+        path in ``set_aside``, and a new one takes its place. ``rehearse_with`` also
+        applies to an existing snapshot.
       - etcd_member - advise a restart instead of a check of the network if etcd has
         working connections marked as inactive.
       - etcd_member - promote a learner while voting members have the ``NOSPACE``
@@ -896,19 +966,38 @@ releases:
       - etcd_member, remove, replace - a repeated removal is no longer refused because
         another member is down, if it has an ID, or a name or peer URL of the same
         form as that member's.
+      - etcd_members inventory plugin, etcd_alarm_info - fail if the endpoints belong
+        to several clusters or show a split brain, instead of describing one of them.
+      - etcd_snapshot - with ``state=present``, an existing ``dest`` counts only if
+        it is a snapshot of the cluster at ``endpoints``. Any other snapshot is renamed
+        to the path in ``set_aside``, and a new one takes its place.
+      - etcd_snapshot, etcd_backup, backup - a snapshot that stays on the disk of
+        a running member leaves the same reserve, and a temporary one up to 256 MiB.
+        Otherwise the task is refused with ``too_little_room``.
       - recover - the plan and the summary name the lost members and say to keep their
         hosts off, even if those have left the group. They also say to add members
         if the new cluster tolerates no failure.
       - recover, etcd_data_dir_snapshot - use the intact data of a member that was
         removed from the cluster, instead of refusing it with ``data_damaged``.
+      - remove, restore, recover - a static pod stays stopped if a copy of its manifest,
+        such as ``etcd.yaml.backup``, is in the same directory. The kubelet used to
+        start the copy, after a wipe as an empty cluster.
+      - restart, reboot, deploy - do not start a member of the role with ``force-new-cluster``
+        in its files. It used to drop the other members.
+      - restart, remove, restore, recover - the refusal names a static pod's manifest
+        whose settings cannot be read, instead of saying that no kubelet runs etcd.
       - restore - a restore to ``end`` keeps the writes that the members acknowledge
         between the replay and their stop. They used to be lost.
+      - restore - each alternative to a failed replay is now a command with the confirmation
+        that it needs.
       - restore, etcd_backup - a file that the identity cannot decrypt is no longer
         called damaged, and the refusal for the resulting gap names the identity.
       - restore, etcd_backup - a replay to ``end`` is refused if a later backup shows
         a change of users or roles that it lacks.
       - restore, etcd_backup - the late increments of a member that was stopped, or
         has a wrong clock, are no longer taken for a fork.
+      - restore, recover - a backup whose time is in the future no longer loses the
+        leases that are longer than one hour.
       - restore, recover, deploy, etcd_snapshot_restore, etcd_authentication - refuse
         a new root password of more than 72 bytes with ``limit_exceeded``, instead
         of cutting it or failing after other changes.
@@ -927,6 +1016,16 @@ releases:
         the refused run. A second command adds the keys that only the backup has.
       - restore_keys - the search for later puts is exact for more than 10,000 selected
         keys, and ignores the backups of another history with the same cluster ID.
+      - scheduled backups - ``etcd_cluster_backup_keep_days`` without ``etcd_cluster_backup_keep``
+        keeps all backups of those days. The default number of 7 deleted most of them.
+      - scheduled backups - leave the reserve of the WAL archive free on the disk
+        of etcd, instead of filling it. Under the default retention, they and the
+        WAL archive delete the oldest backups to make room. Otherwise the backup fails,
+        which ``check`` reports. Small backups are exempt.
+      - scheduled backups - the default retention no longer deletes backups that a
+        value from an earlier run would keep, including the ``keep`` and ``keep_days``
+        of a module that writes to the same directory. Those values are recorded in
+        the file ``.retention`` there.
       - status - name the commands that replace a corrupt member that has raised the
         alarm for the others, instead of a ``maintain`` run that is refused.
       - status - the advised removal of a member with wrong data no longer overrides
@@ -955,12 +1054,27 @@ releases:
       - Molecule driver, scenarios - the inventory's ``ansible_host``, its other connection
         variables and its ``etcd_connection`` no longer send a scenario to a real
         machine. A host without a container is unreachable.
+      - check, status - report ``authentication_bypassed`` if etcd's HTTP gateway
+        lets clients without a login act as the user whom the common name of a provided
+        or adopted server certificate names.
+      - etcd_cluster role, etcd_backup - ask git before writing a plain key, password
+        or backup into a checkout. A ``.gitignore`` with exceptions such as ``!*.*``,
+        or one that is a link, no longer exposes the file. No plain secret replaces
+        a file that git tracks or that is in Ansible Vault.
+      - rotate_certificates - a CA key that replaces one in Ansible Vault is encrypted
+        with the same secret and vault ID before it is written. It was written in
+        plaintext, which ``git commit -a`` published if the old key was tracked.
     fragments:
     - 1.1.0.yml
+    - goals.yml
     - later-writes.yml
     - module-advice.yml
     - molecule-engine.yml
+    - next-start.yml
     - recover.yml
+    - recovery-advice.yml
     - restore-keys.yml
     - restore-leases.yml
+    - retention.yml
+    - secrets.yml
     release_date: '2027-01-10'
