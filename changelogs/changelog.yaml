@@ -849,8 +849,8 @@ releases:
       - '**If you have rotated CA keys that were in Ansible Vault**, earlier versions
         wrote the new keys in plaintext. If you pushed them, encrypt them and rotate
         the CAs again.'
-      - '**Run ``deploy`` to update the backup timers.** On another tool''s cluster,
-        run ``backup`` with its schedule. Until then, the timers can delete backups
+      - '**Update the backup timers** with ``deploy``, or on another tool''s cluster
+        with ``backup`` and its schedule. Until then, the timers can delete backups
         that ``etcd_cluster_backup_keep_days`` should keep, and can fill etcd''s disk.'
       - A repeated removal is no longer refused just because another member is down.
         Remove ``member_may_remain`` from ``accept`` and ``etcd_cluster_accept`` if
