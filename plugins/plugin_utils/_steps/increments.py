@@ -51,10 +51,13 @@ def choose_source(step: Step, bundle: Bundle | None) -> Choice | Refusal:
     if isinstance(choice, Refusal):
         return _with_other_sources(run, choice, archive)
     result = later_states.end_state(run, archive, choice)
-    is_replayed_later = replay.has_binary(run, choice) or not run.check_mode
+    fork = fork_refusal(archive, run.options["accept"])
+    # The consent to a fork also covers changes of users, so its refusal must show those that may be lost.
+    is_refused = fork is not None and not fork.is_accepted(run.options["accept"])
+    is_replayed_later = not is_refused and (replay.has_binary(run, choice) or not run.check_mode)
     if is_replayed_later and result != later_states.backup_state(run):
         result = later_states.with_latest_users(run, result)
-    later_writes.require_complete(step, result, fork=fork_refusal(archive, run.options["accept"]))
+    later_writes.require_complete(step, result, fork=fork)
     return choice
 
 

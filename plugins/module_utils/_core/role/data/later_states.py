@@ -11,7 +11,7 @@ import typing as t
 from ...archive.states import continued_state, replayed_state
 from ...backup.later_writes.history import has_other_puts, has_same_puts, without_earlier_histories
 from ...backup.later_writes.rule import RESTORE_MARGIN, later_states
-from ...backup.later_writes.state import BACKUP, DATABASE, WAL, KnownState, is_at_most
+from ...backup.later_writes.state import BACKUP, DATABASE, WAL, KnownState, is_at_most, with_known_identity
 from ...backup.point_in_time import END, Choice
 from ...records.snapshots import ArchiveData, LogData
 from ...state.quorum import Quorum
@@ -151,7 +151,10 @@ def lacking_states(
 
 def successor_states(run: Run, result: KnownState) -> list[KnownState]:
     """Returns the states of a cluster that has replaced the result's, even if the user has confirmed their loss."""
-    others = [state for state in known_states(run) if state.is_identified and not state.is_same_cluster(result)]
+    known = known_states(run)
+    # Another tool's snapshot lacks the cluster ID that its successor has recorded.
+    result = with_known_identity(result, known)
+    others = [state for state in known if state.is_identified and not state.is_same_cluster(result)]
     return later_states(result, others, name=run.options["name"])
 
 
