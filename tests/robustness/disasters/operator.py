@@ -30,12 +30,12 @@ def path_of(file):
 def loss_of(request):
     """Returns 0 for a request that loses nothing, 1 if it names an entry, and 2 if it accepts a loss.
 
-    A start comes last, because no rule checks what it loses.
+    A restore that accepts a loss and replays nothing has 3. A start comes last, because no rule checks what it loses.
     """
     if request.entry_point == "start":
-        return 3
+        return 4
     if request.get("accept"):
-        return 2
+        return 3 if request.entry_point == "restore" and not request.get("restore_until") else 2
     return int(request.get("restore_until").isdigit())
 
 
@@ -108,7 +108,8 @@ def _own_labels(site, files, directory, listing):
     is_bucket = directory == str(site.bucket)
     backups = [file for file in files if file.kind == BACKUP and (file.place == DOWNLOAD or not is_bucket)]
     labels = re.findall(r"@([0-9a-f]+(?:-[\w-]+)?)", listing)
-    labels = [label for label in labels if not _is_of_trial(site, backups, label)]
+    # The time in a label is that of its history's first backup, so the latest history sorts last.
+    labels = sorted(label for label in labels if not _is_of_trial(site, backups, label))
     usable = {file.cluster_id for file in backups if file.is_intact}
     newest_first = site.cluster_ids[::-1]
     for cluster_id in (*filter(usable.__contains__, newest_first), *newest_first):
