@@ -7,6 +7,10 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.origin import Origin
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.later_states import (
+    backup_state,
+    successor_states,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
 
 from tests.support.module_results import ARCHIVE, BUNDLE, STAGING
@@ -266,3 +270,20 @@ def test_the_consent_for_a_fork_is_not_asked_without_the_later_backup_that_it_wo
     step = step_with(run, {"fork": "two histories"})
     assert (step.outcome, "two histories" in step.result["msg"]) == ("later_writes_exist", True)
     assert "restore_from=/later" in step_of(step.result)
+
+
+def test_the_consent_for_a_fork_is_not_asked_without_the_later_users_that_it_would_cover(step_with):
+    run = with_state(without_data(replaying()), "", "backup", 18, 4, auth_revision=6, restore_from="/later")
+    step = step_with(run, {"revision": 4, "fork": "two histories"})
+    assert (step.outcome, "restore_from=/later" in step_of(step.result)) == ("later_writes_exist", True)
+
+
+def test_another_tools_snapshot_leads_to_the_successor_that_has_recorded_its_cluster():
+    run = with_logs(replaying(), (10**9 + 9,) * 3, cluster_id="c2", member_id="b1", voters=["b1"])
+    snapshot = run.shared["snapshot"]["snapshot"]
+    snapshot["cluster_id"] = None
+    with_state(run, "", "backup", 8, 1, "c1", member_ids=[member["id"] for member in snapshot["members"]])
+    origin = Origin("c2", "etcd", "c1", {"c1": 30}).text
+    with_state(run, "", "backup", 10**9, 10**9, "c2", member_ids=["b1"], origin_text=origin, path="/successor")
+    context = run.context()
+    assert "/successor" in [state.path for state in successor_states(context, backup_state(context))]
